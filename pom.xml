@@ -40,6 +40,7 @@
     <module>runtime/spring</module>
     <module>samples/spring</module>
     <module>samples/subscription</module>
+    <module>samples/pekko</module>
     <module>runtime/distribution</module>
     <module>multi-jvm-tests</module>
     <module>deploy</module>
@@ -535,6 +536,7 @@
                 <sourceFileInclude>dev/parvi/persistence/cassandra/server/CassandraServers.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/persistence/pekkojournal/JournalMapping.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/persistence/pekkojournal/JournalEvent.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/pekkojournal/JournalSnapshot.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/kafka/RecordHandler.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/runtime/command/Parvi.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/protobuf/EntityGenerator.java</sourceFileInclude>

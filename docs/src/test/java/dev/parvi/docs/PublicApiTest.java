@@ -56,6 +56,7 @@ class PublicApiTest {
             "persistence.cassandra.server.CassandraServers",
             "persistence.pekkojournal.JournalMapping",
             "persistence.pekkojournal.JournalEvent",
+            "persistence.pekkojournal.JournalSnapshot",
             "kafka.RecordHandler",
             "runtime.command.Parvi",
             // The builds of users run the generator, and their generated code links against the options.

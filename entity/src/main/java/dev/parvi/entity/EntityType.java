@@ -283,6 +283,16 @@ public final class EntityType<S extends Message, E extends Message> {
         return jsonCheck;
     }
 
+    /**
+     * Returns which value of the message has no JSON form, or an empty string.
+     *
+     * @hidden Not for applications.
+     */
+    public String jsonFaultOf(Message message) {
+        var fault = jsonCheck().find(message);
+        return fault == null ? "" : (fault.field() + " " + fault.reason()).strip();
+    }
+
     /** Returns the comment of the service, method, message, field, enum or enum value with this full name, or an empty string. */
     public String comment(String fullName) {
         return comments.getOrDefault(fullName, "");

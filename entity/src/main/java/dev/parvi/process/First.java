@@ -10,4 +10,9 @@ public record First(Awaitable winner, Object value) {
     public boolean is(Awaitable one) {
         return winner.equals(one);
     }
+
+    /** Returns the same as {@link #is}, which is a keyword in Kotlin. */
+    public boolean wonBy(Awaitable one) {
+        return is(one);
+    }
 }

@@ -86,6 +86,9 @@ final class RoleCheck {
 
     static StartFailure notPrimary(StoredRole known) {
         var source = known.role().getSource();
+        if (known.role().getJournalPrefixesCount() > 0)
+            return refusal("The store has an unfinished copy of " + source
+                    + ": stop its application, and repeat parvi import --from-journal without --live.");
         return refusal(
                 known.isStandby()
                         ? "The store is a standby of " + source

@@ -7,7 +7,6 @@ import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.ExportHeader;
-import dev.parvi.protobuf.StoreRole;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,8 +68,7 @@ public final class Import {
                     .getHeader();
             var wanted = prefix.length() > header.getPrefix().length() ? prefix : header.getPrefix();
             var role = begin(name, header, wanted);
-            // Before and after, because this process may be killed, and nodes may build indexes during the import.
-            StoredIndexes.invalidate(target);
+
             try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary(), host)) {
                 if (!ExportFile.hasCut(header)) writer.expectFirstFormat();
                 StoredCatalog.add(target, header);
@@ -78,13 +76,13 @@ public final class Import {
                 writer.flush(true);
                 var isEmpty = writer.totals().equals(Totals.NONE);
                 if (!role.isPrimary() && isEmpty && !wanted.isEmpty())
-                    RoleChanges.store(
-                            target, role, role.role().toBuilder().clearKind().clearSource());
+                    RoleChanges.store(target, role, ImportGuards.reopened(role));
                 else if (!role.isPrimary() || ExportFile.hasCut(header) && writer.hasAppended())
                     finish(role, cut, wanted);
                 return writer.totals();
             } finally {
-                StoredIndexes.invalidate(target);
+                // Nodes of an early release may have built indexes during the import.
+                StoredIndexes.invalidate(target, wanted);
             }
         }
     }
@@ -95,17 +93,9 @@ public final class Import {
             throw new TransferFailure(name + " is one file of a backup: give its folder to parvi restore");
         var source = "the export of " + Instant.ofEpochMilli(header.getTimeMillis()) + " (" + header.getId() + ")"
                 + (wanted.isEmpty() ? "" : ", entities " + wanted);
-        var known = RoleChanges.read(target);
-        if (known.role().getKind() == StoreRole.Kind.RESTORING
-                && known.role().getSource().equals(source)) return known;
-        if (!known.isPrimary())
-            throw new TransferFailure("Nothing can be imported into this store, because " + RoleChanges.describe(known)
-                    + ": use an empty one, or see parvi promote --help");
-        if (!ExportFile.hasCut(header) || CopiedLogs.hasAny(target, wanted)) return known;
-        return RoleChanges.store(
-                target,
-                known,
-                known.role().toBuilder().setKind(StoreRole.Kind.RESTORING).setSource(source));
+        var known = ImportGuards.roleFor(target, source);
+        if (!known.isPrimary() || !ExportFile.hasCut(header) || CopiedLogs.hasAny(target, wanted)) return known;
+        return RoleChanges.store(target, known, ImportGuards.closed(known, source));
     }
 
     private ExportCut storeAll(String name, ExportFile.Reader in, long size, StoreWriter writer) throws IOException {

@@ -51,7 +51,7 @@ public final class StoreWriter implements AutoCloseable {
     private final List<Lane> lanes;
     private final Semaphore room = new Semaphore(WAITING_BYTES_MAX);
     private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
-    private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
+    private final ImportGuards guards;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     /** The consumers whose steps the blocks have had. */
     private final Set<String> writers = new HashSet<>();
@@ -67,6 +67,7 @@ public final class StoreWriter implements AutoCloseable {
         this.target = target;
         this.prefix = prefix;
         this.isCopy = isCopy;
+        this.guards = new ImportGuards(target);
         this.progress = new ProgressWriter(target);
         this.lanes = Stream.generate(() -> new Lane(host.threads("parvi-copy", 1), new ConcurrentLinkedQueue<>()))
                 .limit(THREADS)
@@ -85,7 +86,7 @@ public final class StoreWriter implements AutoCloseable {
 
     /** Returns whether any entity has got events. */
     boolean hasAppended() {
-        return !marked.isEmpty();
+        return guards.hasAppended();
     }
 
     public void store(ExportBlock block) {
@@ -189,24 +190,14 @@ public final class StoreWriter implements AutoCloseable {
             var append = head == UNKNOWN ? null : ImportedEntity.plainAppend(runs.get(n), head);
             heads.put(entity, CompletableFuture.completedFuture(append == null ? UNKNOWN : append.lastRevision()));
             if (append == null) continue;
-            stopConsumers(entity);
+            guards.beforeAppend(entity);
             started.put(n, target.append(append).handle((result, failed) -> result instanceof EventLog.Appended));
         }
         return started;
     }
 
     private ImportedEntity entity(String id) {
-        return new ImportedEntity(target, id, isCopy, () -> stopConsumers(id));
-    }
-
-    /** Until the positions are stored, the consumers must not receive these events. */
-    private void stopConsumers(String entity) {
-        var type = EntityName.parse(entity).type();
-        if (!DataKind.isEntity(entity) || type.isEmpty()) return;
-        marked.computeIfAbsent(type, first -> {
-            StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
-            return true;
-        });
+        return new ImportedEntity(target, id, isCopy, () -> guards.beforeAppend(id));
     }
 
     /** Returns when all events so far are stored. */

@@ -25,6 +25,7 @@ public enum DataKind {
     IMPORTS(          ".consumer/.imports/",   About.STORE,     Copy.PROGRESS, Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     RETENTION_PASSES( ".consumer/.retention/", About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     ANSWER_PASSES(    ".consumer/.answers/",   About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    JOURNAL_PASSES(   ".consumer/.journals/",  About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     COPIES(           ".consumer/.copies",     About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     POSITIONS(        ".consumer/",            About.STORE,     Copy.PROGRESS, Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     CONSUMERS(        ".consumers",            About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),

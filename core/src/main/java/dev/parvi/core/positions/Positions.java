@@ -6,7 +6,6 @@ import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
-import dev.parvi.protobuf.ImportMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 public final class Positions {
     /** The reason of a stop after an import. */
     public static final String IMPORTED =
-            "events were imported, and the export does not say which of them the consumer has handled";
+            "events were imported, and the import does not say which of them the consumer has handled";
 
     /** The last position of a quarter. */
     public static final ConsumerPosition DIVIDED =
@@ -143,11 +142,24 @@ public final class Positions {
      * @param toEnd whether to leave out all events that are stored now
      */
     public CompletableFuture<Void> reset(String consumer, boolean toEnd) {
+        return reset(consumer, toEnd, "");
+    }
+
+    /** Like {@link #reset(String, boolean)}. For a consumer that the import of a journal has stopped, the end is the end of that import. */
+    public CompletableFuture<Void> reset(String consumer, String entityType, boolean toEnd) {
+        return ImportMarks.endOfLast(store, entityType).thenCompose(end -> reset(consumer, toEnd, toEnd ? end : ""));
+    }
+
+    private CompletableFuture<Void> reset(String consumer, boolean toEnd, String endOfImport) {
         return (toEnd ? store.feedEnd() : CompletableFuture.completedFuture(""))
                 .thenCompose(cursor -> changeAll(
                         consumer,
                         position -> ConsumerPosition.newBuilder()
-                                .setCursor(cursor)
+                                .setCursor(
+                                        !endOfImport.isEmpty()
+                                                        && position.getStopped().equals(IMPORTED)
+                                                ? endOfImport
+                                                : cursor)
                                 .addAllRefused(position.getRefusedList())
                                 // Events after the end may have been delivered early meanwhile.
                                 .putAllAhead(toEnd ? position.getAheadMap() : Map.of())
@@ -156,15 +168,12 @@ public final class Positions {
 
     /** Records that entities of this type are about to be imported. */
     public static CompletableFuture<Void> beforeImport(Logs logs, String entityType) {
-        return logs.recover(DataKind.IMPORTS.logOf(entityType))
-                .thenCompose(head -> isOpen(head)
-                        ? CompletableFuture.completedFuture(null)
-                        : mark(logs, entityType, head).thenCompose(any -> beforeImport(logs, entityType)));
+        return ImportMarks.open(logs, entityType);
     }
 
     /** Returns whether entities of this type were imported, and its consumers are not stopped yet. */
     public CompletableFuture<Boolean> isImported(String entityType) {
-        return store.head(DataKind.IMPORTS.logOf(entityType)).thenApply(Positions::isOpen);
+        return store.head(DataKind.IMPORTS.logOf(entityType)).thenApply(ImportMarks::isOpen);
     }
 
     /**
@@ -183,7 +192,7 @@ public final class Positions {
 
     private CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers, List<String> restored) {
         return store.head(DataKind.IMPORTS.logOf(entityType)).thenCompose(head -> {
-            if (!isOpen(head)) return CompletableFuture.completedFuture(null);
+            if (!ImportMarks.isOpen(head)) return CompletableFuture.completedFuture(null);
             return store.consumersOf(entityType)
                     .thenCompose(
                             declared -> CompletableFuture.allOf(Stream.concat(consumers.stream(), declared.stream())
@@ -191,7 +200,7 @@ public final class Positions {
                                     .distinct()
                                     .map(consumer -> stopWhileImported(consumer, entityType))
                                     .toArray(CompletableFuture<?>[]::new)))
-                    .thenCompose(stopped -> mark(store, entityType, head))
+                    .thenCompose(stopped -> ImportMarks.close(store, entityType, head))
                     .thenAccept(any -> {});
         });
     }
@@ -211,17 +220,6 @@ public final class Positions {
                                     : Optional.empty();
                         })))
                 .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static boolean isOpen(long marks) {
-        return marks % 2 == 1;
-    }
-
-    private static CompletableFuture<Boolean> mark(Logs logs, String entityType, long head) {
-        return logs.append(
-                DataKind.IMPORTS.logOf(entityType),
-                head,
-                List.of(Logs.event(ImportMark.getDefaultInstance()).build()));
     }
 
     private CompletableFuture<Void> changeAll(String consumer, UnaryOperator<ConsumerPosition> change) {

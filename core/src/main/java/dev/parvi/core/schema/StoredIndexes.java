@@ -5,6 +5,7 @@ import dev.parvi.core.fingerprint.Fingerprint;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.IndexCatalog;
@@ -60,9 +61,19 @@ public final class StoredIndexes {
 
     /** Marks the indexes of all types as incomplete, after events were stored without entries. */
     public static void invalidate(EventStore store) {
+        invalidate(store, "");
+    }
+
+    /** Like {@link #invalidate(EventStore)}, for the types whose entities can have this prefix. */
+    public static void invalidate(EventStore store, String prefix) {
         change(store, catalog -> {
             var next = IndexCatalog.newBuilder();
             for (var type : catalog.getTypesList()) {
+                var own = EntityName.prefixOf(type.getEntityType());
+                if (!own.startsWith(prefix) && !prefix.startsWith(own)) {
+                    next.addTypes(type);
+                    continue;
+                }
                 var indexes = type.getIndexesList().stream()
                         .map(index -> index.toBuilder().setIsComplete(false).build())
                         .toList();

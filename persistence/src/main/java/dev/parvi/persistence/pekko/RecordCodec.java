@@ -20,9 +20,11 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializers;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Converts between the objects of Pekko Persistence and stored records. Parvi's own records are stored directly, others with Pekko's
@@ -40,6 +42,10 @@ public final class RecordCodec {
         var key = "";
         var payload = event.payload() instanceof OutgoingEvent outgoing ? outgoing.event() : event.payload();
         var record = JournalRecord.newBuilder().setManifest(event.manifest()).setTimestamp(event.timestamp());
+        if (payload instanceof Tagged tagged) {
+            record.addAllTags(CollectionConverters.asJava(tagged.tags()));
+            payload = tagged.payload();
+        }
         if (payload instanceof EventRecord own) {
             record.setEvent(own);
             key = StoredEvents.keyOf(own);

@@ -1,8 +1,10 @@
 package dev.parvi.runtime.code;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.ZipFile;
 
 /** Finds the jars with the entities that a node runs. {@link UserCode} creates their classes. */
 public final class EntityCatalog {
@@ -17,6 +19,27 @@ public final class EntityCatalog {
         var samples = System.getProperty("parvi.samples", "");
         var hasNone = folders.isEmpty() && ListedClasses.of(loader).entities().isEmpty();
         return hasNone && !samples.isEmpty() ? loader(List.of(Path.of(samples))) : loader;
+    }
+
+    /** Identifies the content of the jars in these folders and of their libraries. A build of the same sources has the same result. */
+    public static long digest(List<Path> folders) {
+        var sum = 0L;
+        for (var jar : EntityJars.classPath(folders)) {
+            try (var zip = new ZipFile(jar.toFile())) {
+                sum += zip.stream()
+                        .filter(entry -> !entry.getName().startsWith("META-INF/maven/"))
+                        .mapToLong(entry -> entry.getCrc() * (entry.getName().hashCode() | 1))
+                        .sum();
+            } catch (IOException unreadable) {
+                // The class loader has warned of it, and skips it too.
+                continue;
+            }
+        }
+        return sum;
+    }
+
+    public static boolean hasEntities(ClassLoader loader) {
+        return loader instanceof BootJar || !ListedClasses.of(loader).entities().isEmpty();
     }
 
     /** Refuses the class loader of an application that runs its own node. */

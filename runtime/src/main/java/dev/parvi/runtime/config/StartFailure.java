@@ -54,7 +54,9 @@ public final class StartFailure extends RuntimeException {
         /** The cluster removed this node, which therefore had to stop. */
         REMOVED(5),
         /** Stored data is damaged. The output has the details. */
-        DAMAGE(6);
+        DAMAGE(6),
+        /** A comparison has found no difference, but could not compare everything. */
+        INCOMPLETE(7);
 
         private final int code;
 

@@ -327,14 +327,14 @@ public final class ConsumerAdmin {
      * @param toEnd whether to leave out all events that are stored now
      */
     public void reset(String name, boolean toEnd) {
-        // A worker that starts later would otherwise stop the consumer again.
-        for (var consumer : consumers)
-            if (consumer.name().equals(name))
-                positions
-                        .stopAfterImport(
-                                consumer.type().name(),
-                                Consumers.namesOf(consumer.type().name(), consumers))
-                        .join();
+        for (var consumer : consumers) {
+            if (!consumer.name().equals(name)) continue;
+            var type = consumer.type().name();
+            // A worker that starts later would otherwise stop the consumer again.
+            positions.stopAfterImport(type, Consumers.namesOf(type, consumers)).join();
+            positions.reset(name, type, toEnd).join();
+            return;
+        }
         positions.reset(name, toEnd).join();
     }
 

@@ -30,6 +30,8 @@ final class Inspection {
     private final LongAdder notReached = new LongAdder();
     private final LongAdder gaps = new LongAdder();
     private final LongAdder missing = new LongAdder();
+    private final LongAdder withDeleted = new LongAdder();
+    private final LongAdder withoutSnapshot = new LongAdder();
 
     Inspection(Consumer<JournalFinding> onFinding) {
         this.onFinding = onFinding;
@@ -40,8 +42,15 @@ final class Inspection {
         return new OneId(persistenceId, isBeginning);
     }
 
-    JournalProgress progress() {
-        return new JournalProgress(ids.sum(), events.sum(), took());
+    /** Counts a persistence id whose first events are deleted. */
+    void onDeleted(boolean hasSnapshot, boolean areAll) {
+        if (areAll) ids.increment();
+        withDeleted.increment();
+        if (!hasSnapshot) withoutSnapshot.increment();
+    }
+
+    JournalProgress progress(double share) {
+        return new JournalProgress(ids.sum(), events.sum(), share);
     }
 
     JournalReport report() {
@@ -55,6 +64,8 @@ final class Inspection {
                 notReached.sum(),
                 gaps.sum(),
                 missing.sum(),
+                withDeleted.sum(),
+                withoutSnapshot.sum(),
                 took());
     }
 
@@ -104,6 +115,10 @@ final class Inspection {
             gaps.increment();
             missing.add(to - from + 1);
             find(new Gap(persistenceId, from, to));
+        }
+
+        boolean isCounted() {
+            return isCounted;
         }
 
         /** Reports the remaining findings. */

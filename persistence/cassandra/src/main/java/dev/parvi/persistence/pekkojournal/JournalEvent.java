@@ -2,6 +2,8 @@ package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -13,6 +15,8 @@ import java.util.UUID;
  * @param manifest additional data for that serializer, often a class name
  * @param adapterManifest additional data for an event adapter; usually empty
  * @param payload the serialized event; empty if it was not requested
+ * @param tags the tags of the event
+ * @param metadata what the application has stored beside the event
  */
 public record JournalEvent(
         String persistenceId,
@@ -22,10 +26,38 @@ public record JournalEvent(
         int serializerId,
         String manifest,
         String adapterManifest,
-        ByteString payload) {
+        ByteString payload,
+        Set<String> tags,
+        Optional<Metadata> metadata) {
     private static final long TICKS_A_MILLISECOND = 10_000;
     /** Time-based UUIDs count from the start of the Gregorian calendar. */
     private static final long TICKS_AT_EPOCH = 0x01B21DD213814000L;
+
+    /** Creates an event without tags and metadata. */
+    public JournalEvent(
+            String persistenceId,
+            long sequenceNr,
+            UUID timestamp,
+            String writer,
+            int serializerId,
+            String manifest,
+            String adapterManifest,
+            ByteString payload) {
+        this(
+                persistenceId,
+                sequenceNr,
+                timestamp,
+                writer,
+                serializerId,
+                manifest,
+                adapterManifest,
+                payload,
+                Set.of(),
+                Optional.empty());
+    }
+
+    /** The serialized metadata of an event or a snapshot. */
+    public record Metadata(int serializerId, String manifest, ByteString payload) {}
 
     /** Returns the time of the write by the writer's clock, in milliseconds. */
     public Instant time() {

@@ -2,33 +2,71 @@ package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.Message;
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
 /**
  * Maps a Pekko journal to Parvi: persistence ids to entities, and stored payloads to events. Users implement it in a public class with a
  * constructor without parameters, and name that class in {@code META-INF/services/dev.parvi.persistence.pekkojournal.JournalMapping}.
  *
- * <p>Several threads call both methods at once. The results must always be the same, because an interrupted import repeats the calls.
+ * <p>Several threads call the methods at once, with the project's class loader as their context class loader. The results must always be the same,
+ * because later passes repeat the calls. If a method throws, the import refuses the entity. A mapping that is {@link AutoCloseable} is closed at the end.
  */
 public interface JournalMapping {
     /** Returns the entity for this persistence id, or an empty result to skip it. Two persistence ids must not map to the same entity. */
     Optional<Target> entity(String persistenceId);
 
+    /** Converts a stored event to the entity's event message. Implement this method or {@link #events}. */
+    default Message event(Target entity, JournalEvent stored) {
+        throw new CheckedMapping.MissingMethod("event or events");
+    }
+
+    /** Converts a stored event to any number of the entity's event messages. An empty list drops it. */
+    default List<? extends Message> events(Target entity, JournalEvent stored) {
+        return List.of(Objects.requireNonNull(
+                event(entity, stored), "event returned null; to drop an event, implement events"));
+    }
+
     /**
-     * Converts a stored event to the entity's event message. An exception ends the import of this entity. Events that were already stored
-     * remain, and the next import continues after them.
+     * Converts a snapshot to the event that stands for all events up to it, if some of them are deleted. The event must replace the whole state,
+     * because it follows earlier events if the application has deleted others before a later pass could copy them.
      */
-    Message event(Target entity, JournalEvent stored);
+    default Message snapshot(Target entity, JournalSnapshot stored) {
+        throw new CheckedMapping.MissingMethod("snapshot");
+    }
+
+    /** Returns whether the entity begins with its initial state after events that were deleted without a snapshot. Otherwise, it is refused. */
+    default boolean beginsEmpty(Target entity) {
+        return false;
+    }
+
+    /** Returns whether a snapshot of the old application agrees with the entity's state after the same events. */
+    default boolean agrees(Target entity, JournalSnapshot stored, Message state) {
+        throw new CheckedMapping.MissingMethod("agrees");
+    }
 
     /**
      * Returns the single mapping that this class loader provides. Throws an {@link IllegalArgumentException} if there is none, or more than
      * one.
      */
     static JournalMapping find(ClassLoader loader) {
-        var found = ServiceLoader.load(JournalMapping.class, loader).stream().toList();
-        if (found.size() == 1) return found.get(0).get();
+        List<ServiceLoader.Provider<JournalMapping>> found;
+        try {
+            found = ServiceLoader.load(JournalMapping.class, loader).stream().toList();
+            if (found.size() == 1) {
+                try (var ignored = ContextLoader.of(found.get(0).type())) {
+                    return found.get(0).get();
+                }
+            }
+        } catch (ServiceConfigurationError | LinkageError failure) {
+            throw new IllegalArgumentException(
+                    "the JournalMapping cannot be created: " + CheckedMapping.withCause(failure), failure);
+        }
         var file = "META-INF/services/" + JournalMapping.class.getName();
         throw new IllegalArgumentException(
                 found.isEmpty()

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The totals of an inspection.
  *
- * @param persistenceIds persistence ids with events
+ * @param persistenceIds persistence ids with events, a mark of deletion or a snapshot
  * @param events rows that are not deleted
  * @param damagedIds persistence ids with at least one finding; one that continues after a missing partition counts again
  * @param doubles sequence numbers with several rows
@@ -14,6 +14,8 @@ import java.time.Duration;
  * @param notReached events after a gap, or after the failure of the filter
  * @param gaps ranges of missing numbers
  * @param missing missing numbers
+ * @param withDeleted persistence ids whose first events are deleted
+ * @param withoutSnapshot the number of these that have no snapshot in place of the deleted events
  */
 public record JournalReport(
         long persistenceIds,
@@ -25,6 +27,8 @@ public record JournalReport(
         long notReached,
         long gaps,
         long missing,
+        long withDeleted,
+        long withoutSnapshot,
         Duration took) {
 
     /** Returns the number of stored, and so probably acknowledged, events that no replay delivers. */

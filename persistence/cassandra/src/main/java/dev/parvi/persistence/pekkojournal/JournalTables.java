@@ -10,14 +10,15 @@ import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.google.protobuf.ByteString;
 import dev.parvi.persistence.UnusableStore;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the tables of the plugin. The constructor contains all statements that are sent to them, and they are all SELECTs. */
+/** Reads the events of the plugin and its marks of deletion. All statements are SELECTs. */
 final class JournalTables {
     private static final List<String> COLUMNS = List.of(
             "persistence_id",
@@ -30,15 +31,15 @@ final class JournalTables {
             "event_manifest",
             "event");
     private static final String OF_PARTITION = " WHERE persistence_id = ? AND partition_nr = ?";
-    /** A range of a large ring is read in pages, and each page may have to skip large partitions. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final List<String> OPTIONAL_COLUMNS = List.of("tags", "meta", "meta_ser_id", "meta_ser_manifest");
 
     private final CqlSession session;
     private final int pageSize;
-    private final PreparedStatement partitionsOfSlice;
+    private final SnapshotTable snapshots;
+    private final JournalScan scan;
     private final PreparedStatement rows;
     private final PreparedStatement rowsWithPayload;
-    private final PreparedStatement anyRow;
+    private final PreparedStatement firstRow;
     private final PreparedStatement lastRow;
     private final @Nullable PreparedStatement deletedTo;
 
@@ -47,11 +48,22 @@ final class JournalTables {
         this.pageSize = settings.pageSize();
         var messages = name(keyspace, settings.table());
         var light = String.join(", ", COLUMNS.subList(0, COLUMNS.size() - 1));
-        partitionsOfSlice = session.prepare("SELECT DISTINCT persistence_id, partition_nr FROM " + messages
-                + " WHERE token(persistence_id, partition_nr) >= ? AND token(persistence_id, partition_nr) <= ?");
-        rows = session.prepare("SELECT " + light + " FROM " + messages + OF_PARTITION);
-        rowsWithPayload = session.prepare("SELECT " + light + ", event FROM " + messages + OF_PARTITION);
-        anyRow = session.prepare("SELECT sequence_nr FROM " + messages + OF_PARTITION + " LIMIT 1");
+        var table = keyspace.getTable(settings.table()).orElseThrow();
+        var whole = Stream.concat(
+                        COLUMNS.stream(),
+                        OPTIONAL_COLUMNS.stream()
+                                .filter(column -> table.getColumn(column).isPresent()))
+                .collect(Collectors.joining(", "));
+        var after = " FROM " + messages + OF_PARTITION + " AND sequence_nr > ?";
+        rows = session.prepare("SELECT " + light + after);
+        rowsWithPayload = session.prepare("SELECT " + whole + after);
+        firstRow = session.prepare("SELECT sequence_nr" + after + " LIMIT 1");
+        snapshots = new SnapshotTable(session, keyspace, settings.snapshotTable());
+        scan = new JournalScan(
+                session,
+                messages,
+                keyspace.getTable(settings.metadataTable()).map(there -> name(keyspace, settings.metadataTable())),
+                snapshots.name());
         lastRow = session.prepare(
                 "SELECT sequence_nr FROM " + messages + OF_PARTITION + " ORDER BY sequence_nr DESC LIMIT 1");
         deletedTo = keyspace.getTable(settings.metadataTable())
@@ -80,34 +92,19 @@ final class JournalTables {
         return new JournalTables(session, keyspace.get(), settings);
     }
 
-    /** Returns the partitions with tokens in this range, both ends included. */
-    Iterator<PartitionKey> partitions(long firstToken, long lastToken) {
-        var found = session.execute(partitionsOfSlice
-                .bind(firstToken, lastToken)
-                .setPageSize(pageSize)
-                .setTimeout(TIMEOUT)
-                .setIdempotent(true));
-        var all = found.iterator();
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return all.hasNext();
-            }
-
-            @Override
-            public PartitionKey next() {
-                var row = all.next();
-                return new PartitionKey(text(row, "persistence_id"), row.getLong("partition_nr"));
-            }
-        };
+    JournalScan scan() {
+        return scan;
     }
 
-    /** Passes the rows of a partition to the consumer in the order of number and time. Returns whether there are any. */
-    boolean read(PartitionKey partition, boolean withPayload, Consumer<JournalEvent> onRow) {
+    SnapshotTable snapshots() {
+        return snapshots;
+    }
+
+    /** Passes the rows of a partition after this number to the consumer, in the order of number and time. Returns whether there are any. */
+    boolean read(PartitionKey partition, long after, boolean withPayload, Consumer<JournalEvent> onRow) {
         var any = false;
-        for (var row : select(withPayload ? rowsWithPayload : rows, partition)) {
-            // Tables of old releases have a static column, and so rows without an event.
-            if (row.isNull("sequence_nr")) continue;
+        for (var row :
+                select(withPayload ? rowsWithPayload : rows, partition.persistenceId(), partition.number(), after)) {
             any = true;
             onRow.accept(event(row, withPayload));
         }
@@ -115,13 +112,19 @@ final class JournalTables {
     }
 
     boolean hasRows(PartitionKey partition) {
-        var row = select(anyRow, partition).one();
-        return row != null && !row.isNull("sequence_nr");
+        return firstAfter(partition, 0) > 0;
+    }
+
+    /** Returns the lowest number in a partition after this one, or 0. */
+    long firstAfter(PartitionKey partition, long after) {
+        var row = select(firstRow, partition.persistenceId(), partition.number(), after)
+                .one();
+        return row == null ? 0 : row.getLong("sequence_nr");
     }
 
     /** Returns the highest number in a partition that has rows. */
     long lastNumber(PartitionKey partition) {
-        var row = select(lastRow, partition).one();
+        var row = select(lastRow, partition.persistenceId(), partition.number()).one();
         return row == null ? 0 : row.getLong("sequence_nr");
     }
 
@@ -140,11 +143,8 @@ final class JournalTables {
         }
     }
 
-    private ResultSet select(PreparedStatement statement, PartitionKey partition) {
-        return session.execute(statement
-                .bind(partition.persistenceId(), partition.number())
-                .setPageSize(pageSize)
-                .setIdempotent(true));
+    private ResultSet select(PreparedStatement statement, Object... values) {
+        return session.execute(statement.bind(values).setPageSize(pageSize).setIdempotent(true));
     }
 
     private static JournalEvent event(Row row, boolean withPayload) {
@@ -158,14 +158,26 @@ final class JournalTables {
                 row.getInt("ser_id"),
                 text(row, "ser_manifest"),
                 text(row, "event_manifest"),
-                withPayload ? bytes(row.getByteBuffer("event")) : ByteString.EMPTY);
+                withPayload ? bytes(row.getByteBuffer("event")) : ByteString.EMPTY,
+                withPayload && has(row, "tags") ? Set.copyOf(row.getSet("tags", String.class)) : Set.of(),
+                withPayload ? metadata(row) : Optional.empty());
     }
 
-    private static ByteString bytes(@Nullable ByteBuffer buffer) {
+    static Optional<JournalEvent.Metadata> metadata(Row row) {
+        if (!has(row, "meta")) return Optional.empty();
+        return Optional.of(new JournalEvent.Metadata(
+                row.getInt("meta_ser_id"), text(row, "meta_ser_manifest"), bytes(row.getByteBuffer("meta"))));
+    }
+
+    private static boolean has(Row row, String column) {
+        return row.getColumnDefinitions().contains(column) && !row.isNull(column);
+    }
+
+    static ByteString bytes(@Nullable ByteBuffer buffer) {
         return buffer == null ? ByteString.EMPTY : ByteString.copyFrom(buffer);
     }
 
-    private static String text(Row row, String column) {
+    static String text(Row row, String column) {
         var value = row.getString(column);
         return value == null ? "" : value;
     }

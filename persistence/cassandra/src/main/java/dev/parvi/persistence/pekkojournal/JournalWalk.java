@@ -1,54 +1,68 @@
 package dev.parvi.persistence.pekkojournal;
 
-import dev.parvi.persistence.pekkojournal.JournalTables.PartitionKey;
+import dev.parvi.protobuf.JournalRange;
+import dev.parvi.protobuf.JournalRange.Table;
 import dev.parvi.tasks.Daemons;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Finds every history of a journal once, with constant memory.
- *
- * <p>The partitions of a persistence id are distributed over the ring. A history starts when its lowest partition is found, which is the
- * one without a lower one. A partition whose direct predecessor is missing while lower ones exist starts a separate history, because no
- * replay reaches it.
- */
+/** Divides the ranges of tokens of a journal among threads. */
 final class JournalWalk {
-    private static final int SLICES = 1_024;
+    private static final int BITS_OF_EVENTS = 7;
+    private static final int BITS_OF_OTHERS = 4;
+    private static final double TOKENS = 0x1p64;
 
-    private final JournalTables tables;
-    private final Visitor visitor;
-    private final AtomicInteger nextSlice = new AtomicInteger();
-    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final Iterator<JournalRange> ranges;
+    private final Consumer<JournalRange> work;
+    private final DoubleAdder share = new DoubleAdder();
+    private volatile boolean isOver;
 
-    /** Called by several threads at once, but only once for each partition. */
-    interface Visitor {
-        /** Called for the first partition of a persistence id. */
-        void onBeginning(PartitionKey lowest);
-
-        /** Called for the first partition after partitions without rows. */
-        void onHole(PartitionKey below, PartitionKey above);
+    JournalWalk(Iterator<JournalRange> ranges, Consumer<JournalRange> work) {
+        this.ranges = ranges;
+        this.work = work;
     }
 
-    JournalWalk(JournalTables tables, Visitor visitor) {
-        this.tables = tables;
-        this.visitor = visitor;
+    /** Returns ranges that cover all tables. Tokens are distributed evenly over the 64-bit numbers. */
+    static Iterator<JournalRange> wholeRing() {
+        var all = new ArrayList<JournalRange>();
+        for (var table : List.of(Table.MESSAGES, Table.METADATA, Table.SNAPSHOTS)) {
+            var bits = table == Table.MESSAGES ? BITS_OF_EVENTS : BITS_OF_OTHERS;
+            var width = 1L << (Long.SIZE - bits);
+            for (var n = 0; n < 1 << bits; n++) {
+                var first = Long.MIN_VALUE + n * width;
+                all.add(JournalRange.newBuilder()
+                        .setTable(table)
+                        .setFirstToken(first)
+                        .setLastToken(first + (width - 1))
+                        .build());
+            }
+        }
+        return all.iterator();
     }
 
-    /** Reads the whole ring. Stops at the first failure and throws it. */
-    void run(int threads, Duration tick, Runnable onTick) {
+    /**
+     * Stops at the first failure and throws it.
+     *
+     * @param eachSecond gets the share of the events' table that is done
+     */
+    void run(int threads, DoubleConsumer eachSecond) {
         var pool = Executors.newFixedThreadPool(threads, Daemons.named("parvi-journal-reader"));
         try {
             var workers = new ExecutorCompletionService<Void>(pool);
             for (var i = 0; i < threads; i++) workers.submit(this::walk, null);
             for (var done = 0; done < threads; ) {
-                var worker = workers.poll(tick.toMillis(), TimeUnit.MILLISECONDS);
+                var worker = workers.poll(1, TimeUnit.SECONDS);
                 if (worker == null) {
-                    onTick.run();
+                    eachSecond.accept(share.sum());
                 } else {
                     worker.get();
                     done++;
@@ -61,33 +75,20 @@ final class JournalWalk {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while reading the journal", interrupted);
         } finally {
-            isOver.set(true);
+            isOver = true;
             pool.shutdownNow();
         }
     }
 
     private void walk() {
-        for (var slice = nextSlice.getAndIncrement(); slice < SLICES; slice = nextSlice.getAndIncrement()) {
-            var found = tables.partitions(firstToken(slice), lastToken(slice));
-            while (found.hasNext() && !isOver.get()) visit(found.next());
-            if (isOver.get()) return;
+        for (var range = next(); range != null; range = next()) {
+            work.accept(range);
+            if (range.getTable() == Table.MESSAGES)
+                share.add(((double) range.getLastToken() - (double) range.getFirstToken()) / TOKENS);
         }
     }
 
-    private void visit(PartitionKey found) {
-        var below = found.number() - 1;
-        if (below >= 0 && tables.hasRows(found.at(below))) return;
-        while (below >= 0 && !tables.hasRows(found.at(below))) below--;
-        if (below < 0) visitor.onBeginning(found);
-        else visitor.onHole(found.at(below), found);
-    }
-
-    /** Tokens are distributed evenly over all 64-bit numbers except the lowest. */
-    private static long firstToken(int slice) {
-        return Long.MIN_VALUE + slice * (1L << 54);
-    }
-
-    private static long lastToken(int slice) {
-        return slice == SLICES - 1 ? Long.MAX_VALUE : firstToken(slice + 1) - 1;
+    private synchronized @Nullable JournalRange next() {
+        return !isOver && ranges.hasNext() ? ranges.next() : null;
     }
 }

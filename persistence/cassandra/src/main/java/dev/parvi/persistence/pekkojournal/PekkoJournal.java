@@ -4,10 +4,11 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.typesafe.config.Config;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
-import dev.parvi.persistence.pekkojournal.JournalTables.PartitionKey;
-import java.time.Duration;
+import dev.parvi.protobuf.JournalRange;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +18,6 @@ import java.util.function.Supplier;
  * <p>Methods block, and throw {@link UnusableStore} with one sentence if the cluster does not answer.
  */
 public final class PekkoJournal implements AutoCloseable {
-    private static final Duration TICK = Duration.ofSeconds(1);
 
     private final CassandraConnection connection;
     private final PekkoJournalSettings settings;
@@ -55,139 +55,79 @@ public final class PekkoJournal implements AutoCloseable {
      */
     public JournalReport inspect(Consumer<JournalFinding> onFinding, Consumer<JournalProgress> onProgress) {
         var inspection = new Inspection(onFinding);
-        walk(
-                new JournalWalk.Visitor() {
-                    @Override
-                    public void onBeginning(PartitionKey lowest) {
-                        var sink = inspection.of(lowest.persistenceId(), true);
-                        follow(lowest, false, sink);
-                        sink.end();
-                    }
-
-                    @Override
-                    public void onHole(PartitionKey below, PartitionKey above) {
-                        var sink = inspection.of(above.persistenceId(), false);
-                        follow(above, false, PluginReplay.behindHole(tables.lastNumber(below), settings, sink));
-                        sink.end();
-                    }
-                },
-                () -> onProgress.accept(inspection.progress()));
+        forEach(found -> inspect(found, inspection), share -> onProgress.accept(inspection.progress(share)));
         return inspection.report();
     }
 
-    /** Passes every persistence id with events to the consumer, once, from several threads. */
-    public void forEach(Consumer<Replay> onReplay, Runnable eachSecond) {
-        walk(
-                new JournalWalk.Visitor() {
-                    @Override
-                    public void onBeginning(PartitionKey lowest) {
-                        onReplay.accept(new Replay(lowest));
-                    }
-
-                    @Override
-                    public void onHole(PartitionKey below, PartitionKey above) {
-                        // {@link Replay#obstacle} reports the gap.
-                    }
-                },
-                eachSecond);
+    /** A history begins at its lowest partition. A partition after an empty one begins another, because no replay reaches it. */
+    private void inspect(JournalScan.Found found, Inspection inspection) {
+        var key = found.key();
+        if (found.table() != JournalRange.Table.MESSAGES) {
+            historyAt(found)
+                    .ifPresent(history ->
+                            inspection.onDeleted(hasSnapshot(key.persistenceId(), history.missingTo()), true));
+            return;
+        }
+        var below = key.number() - 1;
+        if (below >= 0 && tables.hasRows(key.at(below))) return;
+        while (below >= 0 && !tables.hasRows(key.at(below))) below--;
+        var sink = inspection.of(key.persistenceId(), below < 0);
+        var deletedTo = below < 0 ? tables.deletedTo(key.persistenceId()) : 0;
+        var replay = below < 0
+                ? new PluginReplay(deletedTo, settings, sink)
+                : PluginReplay.behindHole(tables.lastNumber(key.at(below)), settings, sink);
+        replay.onPartition();
+        for (var partition = key.number(); tables.read(key.at(partition), 0, false, replay::onRow); partition++)
+            replay.onPartition();
+        replay.end();
+        sink.end();
+        if (deletedTo > 0 && sink.isCounted()) inspection.onDeleted(hasSnapshot(key.persistenceId(), deletedTo), false);
     }
 
-    /** Returns the replay of one persistence id, even if it has no events. */
-    public Replay replay(String persistenceId) {
-        return guarded(() -> {
-            var first = new PartitionKey(persistenceId, tables.deletedTo(persistenceId) / settings.partitionSize());
-            var next = first.at(first.number() + 1);
-            return new Replay(!tables.hasRows(first) && tables.hasRows(next) ? next : first);
+    private boolean hasSnapshot(String persistenceId, long from) {
+        return tables.snapshots().oldestFrom(persistenceId, from).isPresent();
+    }
+
+    /** Returns whether the table of the snapshots was found. */
+    public boolean hasSnapshotTable() {
+        return tables.snapshots().name().isPresent();
+    }
+
+    /** Passes every partition of the plugin's tables to the consumer, from several threads. */
+    void forEach(Consumer<JournalScan.Found> onFound, DoubleConsumer eachSecond) {
+        walk(JournalWalk.wholeRing(), range -> tables.scan().partitions(range, onFound), eachSecond);
+    }
+
+    void walk(Iterator<JournalRange> ranges, Consumer<JournalRange> work, DoubleConsumer eachSecond) {
+        guarded(() -> {
+            new JournalWalk(ranges, work).run(settings.parallelism(), eachSecond);
+            return true;
         });
+    }
+
+    Optional<JournalHistory> historyAt(JournalScan.Found found) {
+        return JournalHistory.at(tables, settings, found);
+    }
+
+    JournalHistory history(String persistenceId) {
+        return guarded(() -> JournalHistory.of(tables, settings, persistenceId));
+    }
+
+    JournalScan scan() {
+        return tables.scan();
+    }
+
+    PekkoJournalSettings settings() {
+        return settings;
+    }
+
+    String keyspace() {
+        return connection.keyspace();
     }
 
     @Override
     public void close() {
         connection.close();
-    }
-
-    /** The events that a persistent actor would receive if it started from its first event. */
-    public final class Replay {
-        private final PartitionKey lowest;
-
-        private Replay(PartitionKey lowest) {
-            this.lowest = lowest;
-        }
-
-        public String persistenceId() {
-            return lowest.persistenceId();
-        }
-
-        /** Passes the events that the replay filter accepts to the consumer in order, up to the first missing number. */
-        public void events(Consumer<JournalEvent> onEvent) {
-            guarded(() -> follow(lowest, true, new Delivered(onEvent)));
-        }
-
-        /** Returns why the replay does not reach the last stored event, or an empty result if it does. */
-        public Optional<String> obstacle() {
-            return guarded(() -> {
-                var obstacles = new Obstacles();
-                var afterLast = follow(lowest, false, obstacles);
-                if (obstacles.sentence.isEmpty() && tables.hasRows(lowest.at(afterLast + 1)))
-                    obstacles.sentence = "partition " + afterLast + " is empty, but later ones are not";
-                return obstacles.sentence.isEmpty() ? Optional.empty() : Optional.of(obstacles.sentence);
-            });
-        }
-    }
-
-    /** Passes on the events that a replay delivers. */
-    private record Delivered(Consumer<JournalEvent> onEvent) implements PluginReplay.Sink {
-        @Override
-        public void onRow(JournalEvent event, Fate fate) {
-            if (fate == Fate.KEPT) onEvent.accept(event);
-        }
-
-        @Override
-        public void onGap(long from, long to) {
-            // If gaps matter, later events are not reached.
-        }
-    }
-
-    /** Keeps the first reason why a replay fails. */
-    private final class Obstacles implements PluginReplay.Sink {
-        private String sentence = "";
-
-        @Override
-        public void onRow(JournalEvent event, Fate fate) {
-            if (fate == Fate.NOT_REACHED && sentence.isEmpty())
-                sentence = "the replay filter fails at number " + event.sequenceNr();
-        }
-
-        @Override
-        public void onGap(long from, long to) {
-            if (settings.gapFree() && sentence.isEmpty())
-                sentence = from == to
-                        ? "number " + from + " is missing"
-                        : "numbers " + from + " to " + to + " are missing";
-        }
-    }
-
-    private void walk(JournalWalk.Visitor visitor, Runnable eachSecond) {
-        guarded(() -> {
-            new JournalWalk(tables, visitor).run(settings.parallelism(), TICK, eachSecond);
-            return true;
-        });
-    }
-
-    /** Reads the history from this partition on, and returns the number of the first partition without rows. */
-    private long follow(PartitionKey lowest, boolean withPayload, PluginReplay.Sink sink) {
-        return follow(lowest, withPayload, new PluginReplay(tables.deletedTo(lowest.persistenceId()), settings, sink));
-    }
-
-    private long follow(PartitionKey lowest, boolean withPayload, PluginReplay history) {
-        var partition = lowest;
-        history.onPartition();
-        while (tables.read(partition, withPayload, history::onRow)) {
-            partition = partition.at(partition.number() + 1);
-            history.onPartition();
-        }
-        history.end();
-        return partition.number();
     }
 
     private static <T> T guarded(Supplier<T> reading) {

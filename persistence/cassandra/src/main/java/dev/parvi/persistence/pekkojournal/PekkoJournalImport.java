@@ -1,107 +1,205 @@
 package dev.parvi.persistence.pekkojournal;
 
+import dev.parvi.core.copy.StoreRetries;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.UnusableStore;
-import java.time.Duration;
+import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
+import dev.parvi.protobuf.JournalRange;
+import dev.parvi.protobuf.JournalRange.Table;
+import dev.parvi.protobuf.JournalRecord;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.DoubleConsumer;
 
-/**
- * Stores the events that a replay by the plugin delivers in an event store, as events of Parvi. Appends are fenced: an entity must be new
- * in the store, or all its events must be from this import. An interrupted import can therefore be repeated.
- *
- * <p>During the import, neither the journal's application nor a node of Parvi may write to these entities.
- */
+/** One pass that copies what a store lacks of a journal. It can be interrupted and repeated. No node may use the store meanwhile. */
 public final class PekkoJournalImport {
+    /** A range with this many finished partitions is divided, which limits the memory of a pass. */
+    private static final int RANGE_PARTITIONS = 1_000;
+
     private final PekkoJournal journal;
     private final EventStore store;
-    private final JournalMapping mapping;
-    private final long startNanos = System.nanoTime();
+    private final CheckedMapping mapping;
+    private final Consumer<String> onRefusal;
+    private final UnfinishedImport unfinished;
+    private final EntitySnapshots snapshots;
+    private final VisitedEntities visited = new VisitedEntities();
+    private final long startMillis = System.currentTimeMillis();
+
     private final LongAdder entities = new LongAdder();
-    private final LongAdder leftOut = new LongAdder();
+    private final LongAdder events = new LongAdder();
     private final LongAdder stored = new LongAdder();
-    private final LongAdder wereThere = new LongAdder();
+    private final LongAdder fromSnapshots = new LongAdder();
+    private final LongAdder leftOut = new LongAdder();
     private final LongAdder refused = new LongAdder();
+    private volatile boolean isWritten;
 
-    private PekkoJournalImport(PekkoJournal journal, EventStore store, JournalMapping mapping) {
-        this.journal = journal;
-        this.store = store;
-        this.mapping = mapping;
-    }
-
-    /** Creates an import for a single {@link #run}. */
-    public static PekkoJournalImport of(PekkoJournal journal, EventStore store, JournalMapping mapping) {
-        return new PekkoJournalImport(journal, store, mapping);
-    }
-
-    /**
-     * Imports every persistence id that the mapping accepts. An entity that cannot be imported is reported, and the import continues.
-     * Throws {@link UnusableStore} if the journal or the store is unavailable for too long.
-     *
-     * @param onRefusal receives refused entities from one thread at a time
-     * @param onProgress called about once a second
-     */
-    public Result run(Consumer<Refusal> onRefusal, Consumer<JournalProgress> onProgress) {
-        journal.forEach(
-                replay -> take(replay, onRefusal),
-                () -> onProgress.accept(new JournalProgress(entities.sum(), stored.sum() + wereThere.sum(), took())));
-        return new Result(entities.sum(), leftOut.sum(), stored.sum(), wereThere.sum(), refused.sum(), took());
+    /** What happens after a pass. */
+    public enum Pass {
+        /** The application runs, so the store remains closed. */
+        LIVE,
+        /** The store opens if it is complete. */
+        LAST,
+        /** The store opens although entities were refused. */
+        LAST_WITH_REFUSALS
     }
 
     /**
-     * The totals of an import.
+     * The totals of a pass.
      *
      * @param entities entities that are complete in the store
+     * @param events the imported events of these entities
+     * @param stored events that this pass has stored, also of refused entities
+     * @param fromSnapshots the number of these that stand for snapshots
      * @param leftOut persistence ids that the mapping skips
-     * @param stored events that this run stored
-     * @param wereThere events that an earlier run had stored
-     * @param refused entities that could not be imported, or only in part
+     * @param isWritten whether the application has stored events during the pass
+     * @param unfinished the prefixes that still need a last pass. Nodes can start if there are none
      */
-    public record Result(long entities, long leftOut, long stored, long wereThere, long refused, Duration took) {}
+    public record Result(
+            long entities,
+            long events,
+            long stored,
+            long fromSnapshots,
+            long leftOut,
+            long refused,
+            boolean isWritten,
+            List<String> unfinished) {}
 
-    /** An entity that was not imported, or only in part, with the reason in a sentence that names it. */
-    public record Refusal(String persistenceId, String sentence) {}
+    /**
+     * Closes the store for nodes.
+     *
+     * @param onRefusal receives a sentence for each entity that is not imported, or only in part, from one thread at a time
+     */
+    public PekkoJournalImport(
+            PekkoJournal journal, EventStore store, CheckedMapping mapping, Consumer<String> onRefusal) {
+        this.journal = journal;
+        this.store = store;
+        this.mapping = mapping.with(journal.settings());
+        this.onRefusal = onRefusal;
+        this.snapshots = new EntitySnapshots(store, mapping.entities().values());
+        this.unfinished = new UnfinishedImport(store, mapping.prefix());
+    }
 
-    private void take(PekkoJournal.Replay replay, Consumer<Refusal> onRefusal) {
-        var persistenceId = replay.persistenceId();
-        try {
-            var target = mapped(persistenceId, () -> mapping.entity(persistenceId));
-            if (target.isEmpty()) {
-                leftOut.increment();
-                return;
+    /** Runs the pass. Throws {@link dev.parvi.persistence.UnusableStore} or {@link dev.parvi.core.copy.TransferFailure} if the journal or the store is unavailable. */
+    public Result run(Pass pass, Consumer<JournalProgress> onProgress) {
+        DoubleConsumer progress = share -> onProgress.accept(new JournalProgress(entities.sum(), stored.sum(), share));
+        var log = new PassLog(store, journal.keyspace(), mapping.prefix());
+        journal.walk(log.ranges(), range -> copy(range, log), progress);
+        log.complete();
+        if (pass != Pass.LIVE && !isWritten) {
+            visited.forEachOther(store, unfinished.covered(), () -> progress.accept(1), this::checkUnvisited);
+            if (refused.sum() == 0 || pass == Pass.LAST_WITH_REFUSALS) unfinished.finish();
+        }
+        return new Result(
+                entities.sum(),
+                events.sum(),
+                stored.sum(),
+                fromSnapshots.sum(),
+                leftOut.sum(),
+                refused.sum(),
+                isWritten,
+                unfinished.prefixes());
+    }
+
+    private void copy(JournalRange known, PassLog log) {
+        var next = known.toBuilder().clearDone();
+        journal.scan().contents(known, found -> {
+            if (next.getDoneCount()
+                    >= Math.min(RANGE_PARTITIONS, journal.settings().pageSize())) {
+                var token = journal.scan().tokenOf(found);
+                log.add(next.clone().setLastToken(token - 1));
+                next.setFirstToken(token).clearDone();
             }
-            var writer = new EntityImport(store, persistenceId, target.get(), mapping);
-            writer.begin();
-            replay.obstacle().ifPresent(why -> {
-                throw new EntityImport.NotImported("the journal's " + persistenceId + " cannot be replayed: " + why
-                        + "; skip it in the mapping, or repair the journal");
-            });
             try {
-                replay.events(writer::onEvent);
-                writer.end();
-                entities.increment();
-            } finally {
-                stored.add(writer.stored());
-                wereThere.add(writer.found());
+                var target = mapping.target(found.key().persistenceId());
+                if (target.isPresent()) copy(found, target.get(), known, next);
+                else if (found.table() == Table.MESSAGES && found.key().number() == 0) leftOut.increment();
+            } catch (NotImported refusal) {
+                if (journal.historyAt(found).isPresent()) refuse(refusal);
             }
-        } catch (EntityImport.NotImported refusal) {
-            refused.increment();
-            synchronized (this) {
-                onRefusal.accept(new Refusal(persistenceId, String.valueOf(refusal.getMessage())));
-            }
-        }
+        });
+        log.add(next);
     }
 
-    private static <T> T mapped(String persistenceId, Supplier<T> work) {
+    /** The digest is older than what is copied, so the next pass notices each row that this one may have missed. */
+    private void copy(JournalScan.Found found, Target target, JournalRange known, JournalRange.Builder next) {
+        var digest = RecordChecksum.ofKey(
+                mapping.code() + " " + found.content() + " " + found.key().number() + " " + target.persistenceId()
+                        + "\n" + found.key().persistenceId());
+        if (known.containsDone(digest)) {
+            next.putDone(digest, known.getDoneOrThrow(digest));
+            count(target, known.getDoneOrThrow(digest));
+            return;
+        }
+        var history = journal.historyAt(found);
+        if (history.isEmpty()) {
+            // If its events vanish, an entity of the store is found as unvisited.
+            if (found.table() != Table.MESSAGES && isStored(target)) next.putDone(digest, 0);
+            return;
+        }
+        var imported = complete(history.get(), target);
+        // A partition that is almost full may soon stop representing its history.
+        var size = journal.settings().partitionSize();
+        if (imported.isPresent() && found.table() == Table.MESSAGES && (found.last() - 1) % size < size * 9 / 10)
+            next.putDone(digest, imported.getAsLong());
+    }
+
+    /** Returns the number of the entity's imported events, or an empty result if it was refused. */
+    private OptionalLong complete(JournalHistory history, Target target) {
         try {
-            return work.get();
-        } catch (RuntimeException thrown) {
-            throw new EntityImport.NotImported("the mapping failed at " + persistenceId + ": " + thrown);
+            long imported = history.read(current -> {
+                var missing = new MissingEvents(
+                        current, mapping, target, StoredCopy.of(store, target, current.persistenceId()));
+                return new EntityImport(missing, snapshots, batch -> beforeAppend(target, batch)).run();
+            });
+            count(target, imported);
+            return OptionalLong.of(imported);
+        } catch (NotImported | DamagedRecord refusal) {
+            if (isStored(target)) visited.add(target);
+            refuse(refusal);
+            return OptionalLong.empty();
         }
     }
 
-    private Duration took() {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+    private void beforeAppend(Target target, List<JournalRecord> batch) {
+        unfinished.beforeAppend(target);
+        stored.add(batch.size());
+        if (batch.get(0).getOrigin().getIsSnapshot()) fromSnapshots.increment();
+        if (batch.get(batch.size() - 1).getTimestamp() > startMillis) isWritten = true;
+    }
+
+    /** A finished import may have had another mapping, for other entities of the type. */
+    private void checkUnvisited(String entity, String persistenceId) {
+        try {
+            var target = mapping.target(persistenceId)
+                    .filter(found -> found.persistenceId().equals(entity));
+            if (target.isEmpty() && unfinished.isContinued())
+                throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
+                        + ", which the mapping no longer gives");
+            if (target.isEmpty()) return;
+            var history = journal.history(persistenceId);
+            if (!history.hasEvents()) complete(history, target.get());
+        } catch (NotImported refusal) {
+            refuse(refusal);
+        }
+    }
+
+    private boolean isStored(Target target) {
+        return StoreRetries.get(() -> store.head(target.persistenceId())) > 0;
+    }
+
+    private void count(Target target, long imported) {
+        if (imported == 0) return;
+        entities.increment();
+        events.add(imported);
+        visited.add(target);
+    }
+
+    private synchronized void refuse(RuntimeException refusal) {
+        refused.increment();
+        onRefusal.accept(String.valueOf(refusal.getMessage()));
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 record PekkoJournalSettings(
         String table,
         String metadataTable,
+        String snapshotTable,
         long partitionSize,
         Filter filter,
         boolean gapFree,
@@ -20,6 +21,10 @@ record PekkoJournalSettings(
     PekkoJournalSettings {
         for (var name : List.of(table, metadataTable))
             KEYS.require(name.matches("[a-zA-Z]\\w{0,47}"), "table", "and metadata-table must be words");
+        KEYS.require(
+                snapshotTable.matches("([a-zA-Z]\\w*\\.[a-zA-Z]\\w*)?"),
+                "snapshot-table",
+                "must have the form keyspace.table");
         KEYS.require(partitionSize >= 1, "target-partition-size", "must be at least 1");
         KEYS.require(parallelism >= 1 && parallelism <= 64, "parallelism", "must be between 1 and 64");
         KEYS.require(pageSize >= 1 && pageSize <= 100_000, "page-size", "must be between 1 and 100000");
@@ -30,6 +35,7 @@ record PekkoJournalSettings(
         return new PekkoJournalSettings(
                 KEYS.read(config, "table", Config::getString),
                 KEYS.read(config, "metadata-table", Config::getString),
+                KEYS.read(config, "snapshot-table", Config::getString),
                 KEYS.read(config, "target-partition-size", Config::getLong),
                 new Filter(
                         Mode.of(KEYS.read(config, "replay-filter.mode", Config::getString)),

@@ -7,9 +7,10 @@
  * factors determine the result: the queries of the plugin ({@code PluginReplay}), Pekko's replay filter ({@code ReplayRule}), and missing
  * numbers. The tests compare both classes with the plugin itself.
  *
- * <p>{@code JournalWalk} finds every persistence id once, with constant memory: it reads the partitions in the order of the ring and starts an
- * id at its lowest partition. {@link PekkoJournal} is the entry point. {@link PekkoJournalImport} stores the replayed events in an event
- * store, through a {@link JournalMapping} that the user implements.
+ * <p>{@link PekkoJournal} is the entry point. It walks the tables of events, deletions and snapshots in the order of the ring, with constant memory.
+ * {@code MissingEvents} decides what the copy of one entity lacks, through the user's {@link JournalMapping}. {@link PekkoJournalImport} stores these
+ * events, each with its sequence number, and {@link JournalComparison} only judges them. Rows are never changed, only added and deleted. A later pass
+ * therefore reads the keys of all rows, and skips each partition whose keys the {@code PassLog} knows.
  */
 @NullMarked
 package dev.parvi.persistence.pekkojournal;

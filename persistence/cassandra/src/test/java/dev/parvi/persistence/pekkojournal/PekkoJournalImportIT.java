@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.parvi.core.copy.RoleChanges;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
-import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Refusal;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Result;
 import dev.parvi.protobuf.JournalRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +30,7 @@ class PekkoJournalImportIT {
     private final String keyspace = StockRing.freshKeyspace();
     private final StockApplication application = new StockApplication(StockRing.stockConfig(keyspace, 500_000));
     private final EventStore store = EventStore.open(StoreSettings.config("store = \"memory:\""));
-    private final List<Refusal> refusals = new ArrayList<>();
+    private final List<String> refusals = new ArrayList<>();
 
     @AfterEach
     void stop() {
@@ -77,17 +78,16 @@ class PekkoJournalImportIT {
         assertThat(interrupted.entities()).isZero();
         assertThat(refusals)
                 .singleElement()
-                .extracting(Refusal::sentence)
                 .asString()
-                .startsWith(
-                        "the mapping failed at number 180 of the journal's cart|1, and cart/1 ends at revision 179: ");
-        assertThat(texts("cart/1")).hasSize(179);
+                .startsWith("the mapping failed at number 180 of the journal's cart|1: ");
+        assertThat(texts("cart/1")).hasSize(100);
+        assertThat(RoleChanges.read(store).isPrimary()).isFalse();
 
         refusals.clear();
         var resumed = importAll(new Carts());
         assertThat(refusals).isEmpty();
-        assertThat(resumed.wereThere()).isEqualTo(179);
-        assertThat(resumed.stored()).isEqualTo(71);
+        assertThat(RoleChanges.read(store).isPrimary()).isTrue();
+        assertThat(resumed.stored()).isEqualTo(150);
         assertThat(texts("cart/1")).hasSize(250).endsWith("event-250");
 
         owner.store("event-251");
@@ -110,9 +110,7 @@ class PekkoJournalImportIT {
         assertThat(result.refused()).isEqualTo(1);
         assertThat(refusals)
                 .containsExactly(
-                        new Refusal(
-                                "cart|1",
-                                "cart/1 is in the store up to revision 1, but not from an import of cart|1: it was not changed"));
+                        "cart/1 is in the store up to revision 1, but not from an import of cart|1: it was not changed");
         assertThat(events("cart/1")).hasSize(1);
         assertThat(texts("cart/2")).containsExactly("b");
     }
@@ -128,11 +126,8 @@ class PekkoJournalImportIT {
 
         importAll(new Carts());
 
-        assertThat(refusals)
-                .singleElement()
-                .extracting(Refusal::sentence)
-                .asString()
-                .contains("cart/1");
+        assertThat(refusals).singleElement().asString().contains("cart/1");
+
         assertThat(events("cart/1")).hasSize(2);
     }
 
@@ -143,11 +138,7 @@ class PekkoJournalImportIT {
         store.append(new Append("cart/1", 0, "an owner", List.of(other))).join();
         store.deleteTo("cart/1", 1).join();
         importAll(new Carts());
-        assertThat(refusals)
-                .singleElement()
-                .extracting(Refusal::sentence)
-                .asString()
-                .contains("cart/1", "it was not changed");
+        assertThat(refusals).singleElement().asString().contains("cart/1", "it was not changed");
     }
 
     @Test
@@ -164,7 +155,6 @@ class PekkoJournalImportIT {
 
         assertThat(refusals)
                 .singleElement()
-                .extracting(Refusal::sentence)
                 .asString()
                 .startsWith("cart/1 has another event at revision 1 than number 1 of the journal's cart|1");
         assertThat(texts("cart/1")).containsExactly("stale");
@@ -180,9 +170,7 @@ class PekkoJournalImportIT {
         importAll(new Carts());
         assertThat(refusals)
                 .containsExactly(
-                        new Refusal(
-                                "cart|1",
-                                "the journal's cart|1 cannot be replayed: number 2 is missing; skip it in the mapping, or repair the journal"));
+                        "the journal's cart|1 cannot be replayed: number 2 is missing; skip it in the mapping, or repair the journal");
         assertThat(store.head("cart/1").join()).isZero();
     }
 
@@ -191,17 +179,29 @@ class PekkoJournalImportIT {
         application.own("cart|1").store("a");
         application.own("cart|01").store("b");
         importAll(new Carts());
-        assertThat(refusals)
-                .singleElement()
-                .extracting(Refusal::sentence)
-                .asString()
-                .contains("cart/1");
+        assertThat(refusals).singleElement().asString().contains("cart/1");
+
         assertThat(events("cart/1")).hasSize(1);
     }
 
-    private Result importAll(JournalMapping mapping) {
-        try (var journal = StockRing.journal(keyspace)) {
-            return PekkoJournalImport.of(journal, store, mapping).run(refusals::add, progress -> {});
+    @Test
+    void ranges_that_were_divided_still_cover_each_history_once() {
+        var owners = IntStream.range(0, 150)
+                .mapToObj(n -> application.own("cart|c" + n))
+                .toList();
+        for (var round = 1; round <= 3; round++) {
+            owners.forEach(owner -> owner.store("a"));
+            var result = importAll(new Carts(), "page-size = 1");
+            assertThat(List.of(result.entities(), result.events())).containsExactly(150L, 150L * round);
+        }
+        assertThat(refusals).isEmpty();
+    }
+
+    private Result importAll(JournalMapping mapping, String... settings) {
+        try (var journal = StockRing.journal(keyspace, settings)) {
+            return new PekkoJournalImport(
+                            journal, store, new CheckedMapping(mapping, Map.of(), "", 512, 1), refusals::add)
+                    .run(PekkoJournalImport.Pass.LAST, progress -> {});
         }
     }
 

@@ -17,6 +17,7 @@ class PekkoJournalSettingsTest {
                 .isEqualTo(new PekkoJournalSettings(
                         "messages",
                         "metadata",
+                        "",
                         500_000,
                         new Filter(Mode.REPAIR_BY_DISCARD_OLD, 100, 10),
                         true,
@@ -29,7 +30,7 @@ class PekkoJournalSettingsTest {
         assertThat(with("table = m, metadata-table = d, target-partition-size = 5, gap-free-sequence-numbers = off,"
                         + "parallelism = 2, page-size = 3,"
                         + "replay-filter { mode = off, window-size = 4, max-old-writers = 6 }"))
-                .isEqualTo(new PekkoJournalSettings("m", "d", 5, new Filter(Mode.OFF, 4, 6), false, 2, 3));
+                .isEqualTo(new PekkoJournalSettings("m", "d", "", 5, new Filter(Mode.OFF, 4, 6), false, 2, 3));
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package dev.parvi.persistence.pekkojournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Gap;
@@ -114,7 +115,7 @@ class StockReplayIT {
             session.execute("DELETE FROM " + keyspace + ".messages WHERE persistence_id = 'cart' AND partition_nr = 1"
                     + " AND sequence_nr = 9");
             assertThatThrownBy(() -> two.replay("cart")).hasMessageContaining("Sequence number [9] still missing");
-            assertThat(journal.replay("cart").obstacle()).contains("number 9 is missing");
+            assertThat(journal.history("cart").survey(0).obstacle()).contains("number 9 is missing");
             var findings = new ArrayList<JournalFinding>();
             var report = journal.inspect(findings::add, progress -> {});
             assertThat(findings).containsExactly(new Gap("cart", 9, 9));
@@ -138,7 +139,8 @@ class StockReplayIT {
             session.execute("DELETE FROM " + keyspace + ".messages WHERE persistence_id = 'cart' AND partition_nr = 1");
             assertThat(two.replay("cart")).hasSize(5);
             assertPredicted(journal, "cart");
-            assertThat(journal.replay("cart").obstacle()).contains("partition 1 is empty, but later ones are not");
+            assertThat(journal.history("cart").survey(0).obstacle())
+                    .contains("partition 1 is empty, but later ones are not");
             var findings = new ArrayList<JournalFinding>();
             var report = journal.inspect(findings::add, progress -> {});
             assertThat(findings).containsExactly(new Gap("cart", 6, 10));
@@ -158,7 +160,10 @@ class StockReplayIT {
             var theirs = new HashMap<String, List<Replayed>>();
             for (var cart = 0; cart < CARTS; cart++) theirs.put("cart-" + cart, two.replay("cart-" + cart));
             var ours = new ConcurrentHashMap<String, List<Replayed>>();
-            journal.forEach(replay -> ours.put(replay.persistenceId(), replayed(replay)), () -> {});
+            journal.forEach(
+                    found -> journal.historyAt(found)
+                            .ifPresent(history -> ours.put(history.persistenceId(), replayed(history))),
+                    share -> {});
             assertThat(ours).isEqualTo(theirs);
 
             var findings = new ArrayList<JournalFinding>();
@@ -219,18 +224,23 @@ class StockReplayIT {
 
     /** Replays the events with the plugin in the other process and compares them to the prediction. */
     private void assertPredicted(PekkoJournal journal, String persistenceId) {
-        assertThat(replayed(journal.replay(persistenceId))).isEqualTo(two.replay(persistenceId));
+        assertThat(replayed(journal.history(persistenceId))).isEqualTo(two.replay(persistenceId));
     }
 
-    private static List<Replayed> replayed(PekkoJournal.Replay replay) {
+    private static List<Replayed> replayed(JournalHistory history) {
         var replayed = new ArrayList<Replayed>();
-        replay.events(event ->
-                replayed.add(new Replayed(event.sequenceNr(), event.payload().toStringUtf8())));
+        var refusal = catchThrowable(() -> history.events(
+                history.missingTo(),
+                event -> replayed.add(
+                        new Replayed(event.sequenceNr(), event.payload().toStringUtf8()))));
+        assertThat(refusal == null)
+                .as("%s", refusal)
+                .isEqualTo(history.survey(0).obstacle().isEmpty());
         return replayed;
     }
 
     private static List<String> texts(PekkoJournal journal, String persistenceId) {
-        return replayed(journal.replay(persistenceId)).stream()
+        return replayed(journal.history(persistenceId)).stream()
                 .map(Replayed::event)
                 .toList();
     }

@@ -187,7 +187,8 @@ public final class ConsumersCommand implements Callable<Integer> {
                 return "The data of " + entity + " is purged now. Consumers never receive its remaining events.";
             if (reset == null) return "The consumer continues with " + entity + ".";
             return reset.equals("end")
-                    ? "The consumer continues with the next event. Earlier events schedule no commands."
+                    ? "The consumer continues with the next event. Earlier events schedule no commands.\n"
+                            + "If the import of a journal had stopped it, that is the first event after the import."
                     : RISK_OF_FIRST;
         }
     }

@@ -16,6 +16,7 @@ import dev.parvi.runtime.command.copy.ImportCommand;
 import dev.parvi.runtime.command.copy.LostCommand;
 import dev.parvi.runtime.command.copy.PromoteCommand;
 import dev.parvi.runtime.command.copy.RestoreCommand;
+import dev.parvi.runtime.command.inspect.CompareCommand;
 import dev.parvi.runtime.command.inspect.HistoryCommand;
 import dev.parvi.runtime.command.inspect.InspectCommand;
 import dev.parvi.runtime.command.inspect.StoreCommand;
@@ -72,6 +73,7 @@ import picocli.CommandLine.ParseResult;
             ExportCommand.class,
             ImportCommand.class,
             InspectCommand.class,
+            CompareCommand.class,
             VersionCommand.class
         },
         footer = {

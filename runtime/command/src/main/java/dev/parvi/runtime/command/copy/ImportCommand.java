@@ -1,29 +1,24 @@
 package dev.parvi.runtime.command.copy;
 
-import com.google.protobuf.Message;
 import com.typesafe.config.Config;
 import dev.parvi.core.copy.Import;
 import dev.parvi.core.copy.Totals;
 import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.pekkojournal.JournalEvent;
-import dev.parvi.persistence.pekkojournal.JournalMapping;
-import dev.parvi.persistence.pekkojournal.PekkoJournal;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport;
-import dev.parvi.runtime.code.EntityCatalog;
-import dev.parvi.runtime.code.UserCode;
+import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Pass;
+import dev.parvi.runtime.command.inspect.MappedJournal;
 import dev.parvi.runtime.command.options.EntityOptions;
 import dev.parvi.runtime.command.options.PathArguments;
 import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.command.options.TransferCommand;
-import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.membership.SoleWriter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
-import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,6 +56,16 @@ public final class ImportCommand extends TransferCommand {
             description = "Import a journal of pekko-persistence-cassandra, through a JournalMapping.")
     private @Nullable String journal;
 
+    @Option(
+            names = "--live",
+            description = "The journal's application still runs. No node starts until a pass without this option.")
+    private boolean isLive;
+
+    @Option(
+            names = "--accept-refused",
+            description = "Let nodes start, although refused entities of the journal are missing or incomplete.")
+    private boolean acceptsRefused;
+
     @Mixin
     private EntityOptions entities = new EntityOptions();
 
@@ -79,9 +84,17 @@ public final class ImportCommand extends TransferCommand {
     }
 
     @Override
-    protected int run(EventStore store, String prefix, ProgressLine progress) {
+    protected void check(Config config) {
         if ((file == null) == (journal == null))
             throw StartFailure.usage("Specify a file to import, or a journal with --from-journal.");
+        if ((isLive || acceptsRefused) && journal == null)
+            throw StartFailure.usage("--live and --accept-refused need --from-journal.");
+        if (isLive && acceptsRefused)
+            throw StartFailure.usage("--accept-refused belongs to the last pass, so leave out --live.");
+    }
+
+    @Override
+    protected int run(EventStore store, String prefix, ProgressLine progress) {
         try (var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
             if (journal != null) return importJournal(journal, store, prefix, progress);
             var totals = read(String.valueOf(file), new Import(store, prefix, progress));
@@ -101,50 +114,63 @@ public final class ImportCommand extends TransferCommand {
     }
 
     private int importJournal(String url, EventStore store, String prefix, ProgressLine progress) {
-        var loader = EntityCatalog.loader(NodeSettings.from(config()).entityFolders());
-        var mapping = StoreOptions.orSentence(() -> JournalMapping.find(loader));
-        var result = StoreOptions.orSentence(() -> {
-            try (var opened = PekkoJournal.open(url, config())) {
-                return PekkoJournalImport.of(opened, store, new OfType(prefix, mapping))
-                        .run(
-                                refusal -> err().println(NodeSettings.sentence(refusal.sentence())),
-                                so -> progress.on(new Totals(so.persistenceIds(), so.events(), 0), -1));
-            }
-        });
-        if (result.entities() + result.refused() == 0 && !isDeclared(prefix, loader)) requireType(store, prefix);
+        try (var source = new MappedJournal(url, options().layers(entities.keys()), prefix, err())) {
+            var isUnchecked = source.mapping().entities().isEmpty();
+            if (isUnchecked)
+                err().println("The events are not checked, because --entities has no entity beside the mapping.");
+            var pass = isLive ? Pass.LIVE : acceptsRefused ? Pass.LAST_WITH_REFUSALS : Pass.LAST;
+            var result = new PekkoJournalImport(source.journal(), store, source.mapping(), refusal -> {
+                        progress.end();
+                        err().println("Refused: " + refusal + ".");
+                    })
+                    .run(pass, MappedJournal.shownIn(progress));
+            if (isUnchecked && result.entities() + result.refused() == 0) requireType(store, prefix);
+            report(result, progress);
+            var advice = isJson() ? err() : out();
+            advice.println(nextStep(result));
+            advice.flush();
+            var hasFailed = result.refused() > 0 && !acceptsRefused || result.isWritten() && !isLive;
+            return (hasFailed ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK).code();
+        }
+    }
+
+    private void report(PekkoJournalImport.Result result, ProgressLine progress) {
+        var before = Math.max(0, result.events() - result.stored());
         var counts = new LinkedHashMap<String, Long>();
         counts.put("entities", result.entities());
-        counts.put("events", result.stored() + result.wereThere());
-        counts.put("eventsThereBefore", result.wereThere());
+        counts.put("events", result.events());
+        counts.put("eventsThereBefore", before);
+        counts.put("eventsFromSnapshots", result.fromSnapshots());
         counts.put("idsLeftOut", result.leftOut());
         counts.put("refused", result.refused());
         var sentence = "Imported " + counted(result.entities(), "entity", "entities") + " with "
-                + counted(result.stored() + result.wereThere(), "event", "events") + " (" + result.wereThere()
-                + " from an earlier run), skipped " + counted(result.leftOut(), "id", "ids") + ", refused "
-                + result.refused();
+                + counted(result.events(), "event", "events") + " (" + before + " from an earlier run), "
+                + (result.fromSnapshots() == 0
+                        ? ""
+                        : "took " + counted(result.fromSnapshots(), "snapshot", "snapshots") + " for deleted events, ")
+                + "skipped " + counted(result.leftOut(), "id", "ids") + ", refused " + result.refused();
         report(out(), sentence, counts, progress);
-        return (result.refused() == 0 ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
     }
 
-    private boolean isDeclared(String prefix, ClassLoader loader) {
-        try (var code = UserCode.forReading(options().layers(entities.keys()), loader)) {
-            return code.entities().stream()
-                    .anyMatch(entity ->
-                            prefix.equals(EntityName.prefixOf(entity.type().name())));
-        }
-    }
-
-    /** Skips persistence ids of other types, so that types can be imported separately. */
-    private record OfType(String prefix, JournalMapping all) implements JournalMapping {
-        @Override
-        public Optional<Target> entity(String persistenceId) {
-            return all.entity(persistenceId)
-                    .filter(target -> target.persistenceId().startsWith(prefix));
-        }
-
-        @Override
-        public Message event(Target entity, JournalEvent stored) {
-            return all.event(entity, stored);
-        }
+    private String nextStep(PekkoJournalImport.Result result) {
+        if (result.entities() + result.refused() == 0)
+            return "The mapping gives no entity for this journal: check its method entity, --type and the keyspace.";
+        if (result.unfinished().isEmpty())
+            return "Check the result with parvi compare, and start the nodes. Consumers, webhooks and Kafka outputs of types with imported events wait:\n"
+                    + "  parvi consumers NAME --reset first   delivers the history, as a read model needs it\n"
+                    + "  parvi consumers NAME --reset end     delivers only the events after the import";
+        if (result.refused() > 0 && !acceptsRefused)
+            return "No node starts on this store yet. Correct the mapping and repeat the command; use an empty store if a copy has become wrong.\n"
+                    + "To serve the refused entities as they are, add --accept-refused to the last pass.";
+        if (isLive)
+            return "No node starts on this store yet. Repeat the command as often as you like; then stop the application, and run it without --live.";
+        if (result.isWritten())
+            return "No node starts on this store yet, because the application has stored events during this pass. Stop it, and repeat the command.";
+        return "No node starts on this store yet. It still needs a last pass "
+                + (result.unfinished().contains("")
+                        ? "without --type."
+                        : result.unfinished().stream()
+                                .map(each -> EntityName.parse(each).type())
+                                .collect(Collectors.joining(", and one with --type ", "with --type ", ".")));
     }
 }

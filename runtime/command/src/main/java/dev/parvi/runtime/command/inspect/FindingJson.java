@@ -33,6 +33,8 @@ final class FindingJson {
             json.writeNumberField("notReached", report.notReached());
             json.writeNumberField("gaps", report.gaps());
             json.writeNumberField("missing", report.missing());
+            json.writeNumberField("withDeleted", report.withDeleted());
+            json.writeNumberField("withoutSnapshot", report.withoutSnapshot());
             json.writeNumberField("millis", report.took().toMillis());
         });
     }

@@ -44,6 +44,9 @@ final class FindingText {
                 "persistence ids",
                 "read in " + report.took().toSeconds() + " s");
         sum(report.events(), "events", "");
+        if (report.withDeleted() > 0)
+            sum(report.withDeleted(), "ids with deleted events", "an import needs their snapshots");
+        if (report.withoutSnapshot() > 0) sum(report.withoutSnapshot(), "of them without a snapshot", "");
         if (report.isClean()) {
             out.println("No sequence number was written twice, and none is missing.");
             return;

@@ -1,9 +1,8 @@
 package dev.parvi.runtime.command.inspect;
 
-import dev.parvi.core.copy.Totals;
-import dev.parvi.persistence.pekkojournal.JournalProgress;
 import dev.parvi.persistence.pekkojournal.JournalReport;
 import dev.parvi.persistence.pekkojournal.PekkoJournal;
+import dev.parvi.runtime.command.options.EntityOptions;
 import dev.parvi.runtime.command.options.LogSetup;
 import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.SettingsOptions;
@@ -29,6 +28,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Lists sequence numbers of several writers, the events that a replay discards, and missing numbers.",
             "Also works for Akka's Cassandra plugin, which has the same tables.",
+            "With --entities, it tries their JournalMapping instead, and reports as parvi compare does.",
             "",
             "Exit code 0: no findings, 6: findings. Set user, password and TLS in",
             "parvi.persistence.cassandra, and the application's replay filter in parvi.pekko-journal.",
@@ -53,6 +53,9 @@ public final class InspectCommand implements Callable<Integer> {
     private int max;
 
     @Mixin
+    private EntityOptions entities = new EntityOptions();
+
+    @Mixin
     private SettingsOptions options = new SettingsOptions();
 
     @CommandLine.Spec
@@ -62,6 +65,7 @@ public final class InspectCommand implements Callable<Integer> {
     public Integer call() {
         if (max < 1) throw StartFailure.usage("--max must be at least 1, but is " + max + ".");
         LogSetup.installForAnswers();
+        if (!entities.keys().isEmpty()) return tryMapping().code();
         var config = options.layers(Map.of()).effective();
         var report = StoreOptions.orSentence(() -> {
             try (var journal = PekkoJournal.open(url, config)) {
@@ -71,25 +75,32 @@ public final class InspectCommand implements Callable<Integer> {
         return (report.isClean() ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
     }
 
+    private StartFailure.Exit tryMapping() {
+        var err = spec.commandLine().getErr();
+        var progress = new ProgressLine(err, "mapping", LogSetup.isTerminal());
+        try (var source = new MappedJournal(url, options.layers(entities.keys()), "", err)) {
+            return new ComparisonReport(spec.commandLine().getOut(), progress, json)
+                    .print(source, comparison -> comparison.trial(MappedJournal.shownIn(progress)));
+        }
+    }
+
     private JournalReport inspect(PekkoJournal journal) {
         var out = spec.commandLine().getOut();
         var progress = new ProgressLine(spec.commandLine().getErr(), "inspecting", LogSetup.isTerminal());
         JournalReport report;
         if (json) {
-            report = journal.inspect(finding -> out.println(FindingJson.of(finding)), so -> progress.on(read(so), -1));
+            report = journal.inspect(finding -> out.println(FindingJson.of(finding)), MappedJournal.shownIn(progress));
             progress.end();
             out.println(FindingJson.of(report));
         } else {
             var text = new FindingText(out, max);
-            report = journal.inspect(text::print, so -> progress.on(read(so), -1));
+            report = journal.inspect(text::print, MappedJournal.shownIn(progress));
             progress.end();
             text.print(report);
         }
+        if (report.withoutSnapshot() > 0)
+            MappedJournal.warnOfSnapshots(journal, spec.commandLine().getErr());
         out.flush();
         return report;
-    }
-
-    private static Totals read(JournalProgress soFar) {
-        return new Totals(soFar.persistenceIds(), soFar.events(), 0);
     }
 }

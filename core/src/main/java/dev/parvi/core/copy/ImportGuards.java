@@ -1,0 +1,58 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.schema.StoredIndexes;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.StoreRole;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What every import does before it stores events that no node has decided: it keeps nodes away, stops consumers, and invalidates indexes. */
+public final class ImportGuards {
+    private final EventStore target;
+    private final Map<String, Boolean> types = new ConcurrentHashMap<>();
+
+    public ImportGuards(EventStore target) {
+        this.target = target;
+    }
+
+    /** Returns the role of a primary, or of a store with an unfinished import from this source. Throws {@link TransferFailure} for any other. */
+    public static StoredRole roleFor(EventStore target, String source) {
+        var known = RoleChanges.read(target);
+        if (known.isPrimary()
+                || known.role().getKind() == StoreRole.Kind.RESTORING
+                        && known.role().getSource().equals(source)) return known;
+        throw new TransferFailure("Nothing can be imported into this store, because " + RoleChanges.describe(known)
+                + ": use an empty one, or see parvi promote --help");
+    }
+
+    /** Returns the role with which no node starts. */
+    public static StoreRole.Builder closed(StoredRole known, String source) {
+        return known.role().toBuilder().setKind(StoreRole.Kind.RESTORING).setSource(source);
+    }
+
+    /** Returns the role that the store had before it was closed. */
+    public static StoreRole.Builder reopened(StoredRole known) {
+        return known.role().toBuilder().clearKind().clearSource().clearJournalPrefixes();
+    }
+
+    /** Must precede each append. Types that get no events keep their consumers and indexes. */
+    public void beforeAppend(String log) {
+        var type = EntityName.parse(log).type();
+        if (!DataKind.isEntity(log) || type.isEmpty()) return;
+        types.computeIfAbsent(type, first -> {
+            StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
+            StoredIndexes.invalidate(target, EntityName.prefixOf(type));
+            return true;
+        });
+    }
+
+    /** Returns whether any entity has got events. */
+    boolean hasAppended() {
+        return !types.isEmpty();
+    }
+}

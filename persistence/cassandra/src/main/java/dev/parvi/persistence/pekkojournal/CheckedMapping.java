@@ -1,0 +1,166 @@
+package dev.parvi.persistence.pekkojournal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.JournalOrigin;
+import dev.parvi.protobuf.JournalRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Calls the user's mapping, and refuses results that no node could serve.
+ *
+ * @param entities by type. If the mapping's folder has none at all, messages are not checked
+ * @param prefix the start of the wanted names of entities; empty for all
+ * @param code identifies the code of the mapping. After a change, all that was copied is checked again
+ */
+public record CheckedMapping(
+        JournalMapping mapping, Map<String, Entity<?, ?>> entities, String prefix, int idBytesMax, long code) {
+
+    /** The mapping does not implement an optional method. */
+    static final class MissingMethod extends UnsupportedOperationException {
+        MissingMethod(String name) {
+            super("the mapping has no method " + name);
+        }
+    }
+
+    /** Returns the mapping with a code that also identifies how the journal is replayed. */
+    CheckedMapping with(PekkoJournalSettings settings) {
+        return new CheckedMapping(
+                mapping,
+                entities,
+                prefix,
+                idBytesMax,
+                RecordChecksum.ofKey(code + " " + settings.filter() + " " + settings.gapFree()));
+    }
+
+    /** Returns the entity, or an empty result if the persistence id is left out. */
+    Optional<Target> target(String persistenceId) {
+        var found = call(persistenceId, () -> mapping.entity(persistenceId))
+                .filter(target -> target.persistenceId().startsWith(prefix));
+        var fault = found.map(this::faultOf).orElse("");
+        if (!fault.isEmpty())
+            throw new NotImported("the journal's " + persistenceId + " cannot become "
+                    + found.orElseThrow().persistenceId() + ": " + fault);
+        return found;
+    }
+
+    private String faultOf(Target target) {
+        var fault = EntityIds.faultOf(target.id(), idBytesMax);
+        if (!fault.isEmpty()) return "the id " + fault;
+        var entity = entities.get(target.type());
+        if (entity == null) return entities.isEmpty() ? "" : "the entity types are " + new TreeSet<>(entities.keySet());
+        return entity.type().isProcess() ? "a process cannot be imported" : "";
+    }
+
+    List<JournalRecord> events(Target target, JournalEvent event) {
+        var place = "number " + event.sequenceNr() + " of the journal's " + event.persistenceId();
+        if (event.payload().isEmpty() && event.serializerId() == 0)
+            throw new NotImported(place + " has no payload: it was written by a release before 0.60");
+        var origin = JournalOrigin.newBuilder().setSequenceNr(event.sequenceNr());
+        return call(
+                place,
+                () -> mapping.events(target, event).stream()
+                        .map(message -> record(target, message, event.time(), origin))
+                        .toList());
+    }
+
+    JournalRecord snapshot(Target target, JournalSnapshot snapshot) {
+        var origin =
+                JournalOrigin.newBuilder().setSequenceNr(snapshot.sequenceNr()).setIsSnapshot(true);
+        return call(
+                placeOf(snapshot) + ", which stands for deleted events",
+                () -> record(target, mapping.snapshot(target, snapshot), snapshot.time(), origin));
+    }
+
+    boolean beginsEmpty(Target target, String persistenceId) {
+        return call(persistenceId, () -> mapping.beginsEmpty(target));
+    }
+
+    /** Returns an empty result if the mapping does not compare. */
+    Optional<Boolean> agrees(Target target, JournalSnapshot snapshot, Message state) {
+        return call(placeOf(snapshot), () -> {
+            try {
+                return Optional.of(mapping.agrees(target, snapshot, state));
+            } catch (MissingMethod missing) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    static String placeOf(JournalSnapshot snapshot) {
+        return "the snapshot " + snapshot.sequenceNr() + " of the journal's " + snapshot.persistenceId();
+    }
+
+    private JournalRecord record(Target target, Message message, Instant time, JournalOrigin.Builder origin) {
+        var event = EventRecord.newBuilder()
+                .setType(storedName(target, message))
+                .setPayload(sameBytes(message))
+                .setTimeMillis(time.toEpochMilli());
+        return JournalRecord.newBuilder()
+                .setEvent(event)
+                .setTimestamp(time.toEpochMilli())
+                .setOrigin(origin.setCode(code))
+                .build();
+    }
+
+    private String storedName(Target target, Message message) {
+        var name = message.getDescriptorForType().getFullName();
+        var entity = entities.get(target.type());
+        if (entity == null) return name;
+        var type = entity.type();
+        if (!type.eventNames().contains(name))
+            throw new NotImported("it returned a " + name + ", but the events of " + type.name() + " are "
+                    + type.event().getDescriptorForType().getFullName());
+        var fault = type.jsonFaultOf(message);
+        if (!fault.isEmpty()) throw new NotImported("in its event, " + fault);
+        return type.eventNames().get(0);
+    }
+
+    /** Serializes map entries in the order of their keys. Otherwise, a later pass would not recognise the event. */
+    private static ByteString sameBytes(Message message) {
+        var bytes = new byte[message.getSerializedSize()];
+        var out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization();
+        try {
+            message.writeTo(out);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return ByteString.copyFrom(bytes);
+    }
+
+    /** Scala and Kotlin throw checked exceptions without declaring them, and errors for code that is not written yet. */
+    private <T> T call(String place, Supplier<T> method) {
+        try (var ignored = ContextLoader.of(mapping.getClass())) {
+            return Objects.requireNonNull(method.get(), "it returned null");
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (MissingMethod missing) {
+            throw new NotImported(missing.getMessage() + " for " + place);
+        } catch (Throwable failure) {
+            throw new NotImported("the mapping failed at " + place + ": "
+                    + (failure instanceof NotImported ? failure.getMessage() : withCause(failure)));
+        }
+    }
+
+    static String withCause(Throwable failure) {
+        var root = failure;
+        while (root.getCause() != null) root = root.getCause();
+        return failure.toString().contains(root.toString()) ? failure.toString() : failure + ", caused by " + root;
+    }
+}

@@ -1,0 +1,205 @@
+package dev.parvi.samples.wallets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Message;
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.persistence.pekkojournal.JournalEvent;
+import dev.parvi.servers.postgres.PostgresServer;
+import dev.parvi.testkit.TestNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the page "From Akka or Pekko" with an application under load. */
+@Tag("long")
+final class MigrationScenario {
+    private static final int WALLETS = 60;
+    private static final int EVENTS_MAX = 50_000;
+    private static final Duration WAIT = Duration.ofMinutes(3);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final AtomicBoolean isStopped = new AtomicBoolean();
+    private final AtomicInteger sent = new AtomicInteger();
+
+    /** The number of events that each wallet must get if none is deleted. */
+    private final Map<String, Long> mapped = new ConcurrentHashMap<>();
+
+    @Test
+    void an_application_moves_into_cassandra() throws Exception {
+        try (var servers = CassandraServers.start(1, folder.resolve("ring"), progress -> {})) {
+            move(
+                    servers,
+                    Map.of("parvi.persistence.store", "cassandra://" + OldApplication.addressOf(servers) + "/wallets"));
+        }
+    }
+
+    @Test
+    void an_application_moves_into_postgresql_and_a_wrong_mapping_is_found() throws Exception {
+        try (var servers = CassandraServers.start(1, folder.resolve("ring"), progress -> {});
+                var postgres = PostgresServer.startNew();
+                var wrong = new WalletProject(folder.resolve("wrong"), WithoutFees.class)) {
+            move(
+                    servers,
+                    Map.of(
+                            "parvi.persistence.store",
+                            postgres.url(),
+                            "parvi.persistence.postgres.password",
+                            PostgresServer.PASSWORD));
+
+            var journal = journalOf(servers) + " --entities entities";
+            assertThat(wrong.parvi("inspect " + journal).endsWith(6))
+                    .contains("wallet/whole-1 differs from the snapshot");
+            wrong.parvi("import --from-journal " + journal).endsWith(0);
+            assertThat(wrong.parvi("compare " + journal).endsWith(6))
+                    .contains("wallet/whole-1 differs from the snapshot");
+        }
+    }
+
+    private static String journalOf(CassandraServers servers) {
+        return "cassandra://" + OldApplication.addressOf(servers) + "/pekko";
+    }
+
+    private void move(CassandraServers servers, Map<String, String> settings) throws Exception {
+        var journal = journalOf(servers);
+        var store = settings.entrySet().stream()
+                .map(each -> " --set " + each.getKey() + "=" + each.getValue())
+                .collect(Collectors.joining());
+        var options = " --entities entities" + store;
+        var copy = "import --from-journal " + journal + options;
+        var port = TestNode.freePort();
+        var management = TestNode.freePort();
+        var run = "run --stop-with-parent --port " + port + " --management-port " + management + options;
+        try (var project = new WalletProject(folder.resolve("project"), WalletMapping.class)) {
+            Map<String, Long> balances;
+            try (var old = OldApplication.on(servers, "pekko")) {
+                var load = CompletableFuture.runAsync(() -> load(old));
+                await().atMost(WAIT).until(() -> load.isDone() || sent.get() > 42 * WALLETS);
+                assertThat(project.parvi("inspect " + journal).endsWith(0)).contains("30  ids with deleted events");
+                assertThat(project.parvi("inspect " + journal + " --entities entities")
+                                .endsWith(0))
+                        .contains("60  entities agree");
+                project.parvi("store migrate" + store).endsWith(0);
+                kill(project.parvi(copy + " --live --set parvi.pekko-journal.parallelism=1"), settings);
+                project.parvi(copy + " --live").endsWith(0);
+                assertThat(project.parvi(run).endsWith(3)).contains("unfinished copy of a Pekko journal");
+                assertThat(project.parvi(copy).endsWith(6))
+                        .contains("the application has stored events during this pass");
+                isStopped.set(true);
+                load.join();
+                old.credit("trim-0", 60);
+                old.credit("young", 3);
+                balances = new HashMap<>(old.answers());
+            }
+            assertThat(project.parvi(copy).endsWith(0))
+                    .contains("Imported 61 entities", "for deleted events", "--reset end");
+            assertThat(project.parvi("compare " + journal + options).endsWith(7))
+                    .contains("60  entities agree", " 0  entities differ", "no snapshot for wallet/young");
+
+            project.parvi(run);
+            serve(project, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management, balances);
+        }
+    }
+
+    private void load(OldApplication old) {
+        var random = new Random(1);
+        while (!isStopped.get() && sent.get() < EVENTS_MAX) {
+            var number = sent.getAndIncrement() % WALLETS;
+            var id = (number % 2 == 0 ? "trim-" : "whole-") + number;
+            var events = random.nextInt(3);
+            old.book(
+                    id,
+                    switch (events) {
+                        case 0 -> new OldWallet.Noted("support", "compressed ".repeat(200));
+                        case 1 ->
+                            new OldWallet.Credited(1_000 + random.nextInt(1_000), "card".repeat(random.nextInt(500)));
+                        default -> new OldWallet.Charged(random.nextInt(100), 2);
+                    });
+            mapped.merge(id, (long) events, Long::sum);
+        }
+    }
+
+    /** Kills a pass as soon as it has stored something. */
+    private static void kill(WalletProject.Run pass, Map<String, String> settings) throws Exception {
+        try (var store = EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()))) {
+            await().atMost(WAIT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() ->
+                            store.entities("wallet/", "", 100).join().entities().size() > 2);
+            pass.process().destroyForcibly();
+            pass.endsWith(137);
+            assertThat(store.entities("wallet/", "", 100).join().entities()).hasSizeLessThan(WALLETS);
+        }
+    }
+
+    private void serve(WalletProject project, String url, String management, Map<String, Long> balances)
+            throws Exception {
+        await().atMost(WAIT)
+                .ignoreExceptions()
+                .until(() -> TestNode.send("GET", management + "/ready", "").statusCode() == 200);
+        for (var wallet : balances.entrySet())
+            assertThat(TestNode.send("GET", url + "/wallet/" + wallet.getKey(), "")
+                            .body())
+                    .contains('"' + wallet.getValue().toString() + '"');
+        // This payment precedes the choice, and must still get its receipt.
+        assertThat(TestNode.send("POST", url + "/wallet/young/pay", "{\"cents\":1}")
+                        .statusCode())
+                .isEqualTo(200);
+        balances.put("young", 2L);
+        assertThat(project.parvi("consumers --node " + management).endsWith(0))
+                .contains("ledger --reset", "receipts --reset");
+        assertThat(project.lines("ledger")).isEmpty();
+        project.parvi("consumers receipts --reset end --node " + management).endsWith(0);
+        project.parvi("consumers ledger --reset first --node " + management).endsWith(0);
+
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(sums(project.lines("ledger"))).isEqualTo(balances));
+        var rows = project.lines("ledger").stream()
+                .distinct()
+                .collect(Collectors.groupingBy(row -> row.substring(0, row.indexOf(' ')), Collectors.counting()));
+        mapped.keySet().removeIf(id -> id.startsWith("trim"));
+        assertThat(rows).containsAllEntriesOf(mapped);
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(project.lines("receipts")).containsExactly("young 1"));
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(TestNode.send("GET", url + "/wallet?cents.from=1&limit=100", "")
+                                .body())
+                        .contains(balances.keySet()));
+    }
+
+    private static Map<String, Long> sums(List<String> rows) {
+        var sums = new HashMap<String, Long>();
+        rows.stream()
+                .distinct()
+                .map(row -> row.split(" "))
+                .forEach(row -> sums.merge(
+                        row[0],
+                        Long.parseLong(row[3]),
+                        (before, cents) -> row[2].equals("set") ? cents : before + cents));
+        return sums;
+    }
+
+    /** A mapping that is wrong on purpose. */
+    public static final class WithoutFees extends WalletMapping {
+        @Override
+        public List<? extends Message> events(Target entity, JournalEvent stored) {
+            return super.events(entity, stored).stream().limit(1).toList();
+        }
+    }
+}
