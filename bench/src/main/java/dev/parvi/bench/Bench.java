@@ -37,6 +37,8 @@ import picocli.CommandLine.Option;
             ProcessBench.class,
             BackupBench.class,
             ClusterBench.class,
+            PekkoBench.class,
+            MigrationBench.class,
             PeersBench.class
         },
         description = "Measures a local node with wrk, compared to an echo route.")

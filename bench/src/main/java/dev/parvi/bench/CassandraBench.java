@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = "Starts a local Cassandra and compares writes with and without fencing.")
 final class CassandraBench implements Callable<Integer> {
-    private static final String STOCK = "pekko.persistence.cassandra";
+    static final String STOCK = "pekko.persistence.cassandra";
 
     private static final int HTTP_CLIENTS = 64;
     private static final int TURNS = 5;
@@ -161,7 +161,7 @@ final class CassandraBench implements Callable<Integer> {
         return ring.nodes().size() == 1 ? ", 1 node" : ", " + ring.nodes().size() + " nodes";
     }
 
-    private static String url(CassandraServers ring) {
+    static String url(CassandraServers ring) {
         return "cassandra://" + ring.contactPoint().getHostString() + ":"
                 + ring.contactPoint().getPort();
     }
@@ -180,7 +180,7 @@ final class CassandraBench implements Callable<Integer> {
         return writers;
     }
 
-    private static Config config(CassandraServers ring, String keyspace) {
+    static Config config(CassandraServers ring, String keyspace) {
         var address =
                 ring.contactPoint().getHostString() + ":" + ring.contactPoint().getPort();
         return ConfigFactory.parseMap(Map.of(

@@ -114,6 +114,8 @@ final class JournalWriter implements MeasuredWriter {
             var statements = new KeyspaceAndTableStatements(system, plugin, PluginSettings.apply(system));
             execute(session, statements.createJournalKeyspaceStatement());
             statements.getCreateJournalTablesStatements().forEach(statement -> execute(session, statement));
+            execute(session, statements.createSnapshotKeyspaceStatement());
+            statements.getCreateSnapshotTablesStatements().forEach(statement -> execute(session, statement));
         } finally {
             system.terminate();
         }

@@ -3,6 +3,7 @@ package dev.parvi.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The measurements of a run, as a table and as JSON. */
@@ -17,6 +18,28 @@ final class Report {
 
     List<Measurement> measurements() {
         return List.copyOf(measurements);
+    }
+
+    /** Returns a line for each name, in alphabetical order, with the lowest and the highest value of each figure. */
+    List<String> ranges() {
+        var byName = measurements.stream()
+                .collect(Collectors.groupingBy(Measurement::name, TreeMap::new, Collectors.toList()));
+        return byName.values().stream()
+                .map(same -> String.format(Locale.ROOT, "%-26s", same.get(0).name())
+                        + same.get(0).figures().keySet().stream()
+                                .map(figure -> range(same, figure))
+                                .collect(Collectors.joining()))
+                .toList();
+    }
+
+    private static String range(List<Measurement> same, String figure) {
+        var values = same.stream().mapToDouble(each -> each.figure(figure)).summaryStatistics();
+        var format = values.getMax() >= 100 || values.getMax() == 0 ? "%,.0f" : "%.1f";
+        return String.format(
+                Locale.ROOT,
+                "%14s %s",
+                String.format(Locale.ROOT, format + "-" + format, values.getMin(), values.getMax()),
+                figure);
     }
 
     private static String line(Measurement measurement) {

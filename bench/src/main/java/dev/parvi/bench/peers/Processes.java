@@ -13,6 +13,9 @@ import java.util.List;
 
 /** All processes of a measurement. They end when this is closed, and at the latest with this process. */
 public final class Processes implements AutoCloseable {
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     /** The options of every JVM that is measured. {@code parvi run} sets them too, except for the size of the heap. */
     public static final List<String> JVM = List.of(
             "-Xmx1g",
@@ -69,18 +72,22 @@ public final class Processes implements AutoCloseable {
     /** Starts a class of this module in its own JVM. */
     void startJava(Class<?> main, String... arguments) throws IOException {
         var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JAVA);
         command.addAll(JVM);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments));
         start(command.toArray(String[]::new));
     }
 
+    List<ProcessHandle> programs() {
+        return programs.stream().map(Process::toHandle).toList();
+    }
+
     void onClose(Runnable end) {
         ends.push(end);
     }
 
-    private Path log() {
+    Path log() {
         return folder.resolve("log");
     }
 
