@@ -43,7 +43,7 @@ public final class ImportMarks {
     }
 
     /** Returns the cursor after the last import, or an empty string if it is not known. */
-    static CompletableFuture<String> endOfLast(Logs logs, String entityType) {
+    public static CompletableFuture<String> endOfLast(Logs logs, String entityType) {
         return logs.head(DataKind.IMPORTS.logOf(entityType))
                 .thenCompose(head -> endAt(logs, entityType, isOpen(head) ? head : head - 1));
     }

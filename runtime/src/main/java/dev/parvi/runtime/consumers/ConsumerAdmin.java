@@ -3,6 +3,7 @@ package dev.parvi.runtime.consumers;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
@@ -44,6 +45,10 @@ public final class ConsumerAdmin {
     /** What an operator does about a consumer that no node runs. */
     public static final String REMEDY_FOR_ABSENT =
             "Deploy its code again, or give up its work: name it in parvi.node.removed-consumers, and restart a node.";
+
+    /** The reason of a stop for which a reset to the end skips only the imported events. */
+    public static final String AFTER_JOURNAL =
+            "a Pekko journal was imported, and the consumer can begin before or after its events";
 
     private static final int PAGE = 500;
     /** A search for events ends after this many pages. */
@@ -181,6 +186,9 @@ public final class ConsumerAdmin {
                 view.setStopped(Positions.lost(lost));
             }
         }
+        if (view.getStopped().equals(Positions.IMPORTED)
+                && !ImportMarks.endOfLast(store, consumer.type().name()).join().isEmpty())
+            view.setStopped(AFTER_JOURNAL);
         if (oldest != Long.MAX_VALUE && view.getStopped().isEmpty())
             view.setWaitingSince(Timestamps.fromMillis(oldest));
         return view.build();

@@ -39,13 +39,15 @@ public record CheckedMapping(
     }
 
     /** Returns the mapping with a code that also identifies how the journal is replayed. */
-    CheckedMapping with(PekkoJournalSettings settings) {
+    CheckedMapping with(PekkoJournal journal) {
+        var settings = journal.settings();
         return new CheckedMapping(
                 mapping,
                 entities,
                 prefix,
                 idBytesMax,
-                RecordChecksum.ofKey(code + " " + settings.filter() + " " + settings.gapFree()));
+                RecordChecksum.ofKey(
+                        code + " " + settings.filter() + " " + settings.gapFree() + " " + journal.snapshotTable()));
     }
 
     /** Returns the entity, or an empty result if the persistence id is left out. */
@@ -57,6 +59,15 @@ public record CheckedMapping(
             throw new NotImported("the journal's " + persistenceId + " cannot become "
                     + found.orElseThrow().persistenceId() + ": " + fault);
         return found;
+    }
+
+    /** Like {@link #target}, for a persistence id that was copied to this entity. */
+    Optional<Target> targetOfCopy(String entity, String persistenceId) {
+        var target = target(persistenceId);
+        if (target.isPresent() && !target.get().persistenceId().equals(entity))
+            throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
+                    + ", which now becomes " + target.get().persistenceId());
+        return target;
     }
 
     private String faultOf(Target target) {
@@ -80,11 +91,16 @@ public record CheckedMapping(
     }
 
     JournalRecord snapshot(Target target, JournalSnapshot snapshot) {
+        return snapshotIfMapped(target, snapshot)
+                .orElseThrow(() -> new NotImported("the mapping has no method snapshot for " + placeOf(snapshot)
+                        + ", which stands for deleted events"));
+    }
+
+    Optional<JournalRecord> snapshotIfMapped(Target target, JournalSnapshot snapshot) {
         var origin =
                 JournalOrigin.newBuilder().setSequenceNr(snapshot.sequenceNr()).setIsSnapshot(true);
-        return call(
-                placeOf(snapshot) + ", which stands for deleted events",
-                () -> record(target, mapping.snapshot(target, snapshot), snapshot.time(), origin));
+        return callOptional(
+                placeOf(snapshot), () -> record(target, mapping.snapshot(target, snapshot), snapshot.time(), origin));
     }
 
     boolean beginsEmpty(Target target, String persistenceId) {
@@ -93,9 +109,13 @@ public record CheckedMapping(
 
     /** Returns an empty result if the mapping does not compare. */
     Optional<Boolean> agrees(Target target, JournalSnapshot snapshot, Message state) {
-        return call(placeOf(snapshot), () -> {
+        return callOptional(placeOf(snapshot), () -> mapping.agrees(target, snapshot, state));
+    }
+
+    private <T> Optional<T> callOptional(String place, Supplier<T> method) {
+        return call(place, () -> {
             try {
-                return Optional.of(mapping.agrees(target, snapshot, state));
+                return Optional.of(method.get());
             } catch (MissingMethod missing) {
                 return Optional.empty();
             }

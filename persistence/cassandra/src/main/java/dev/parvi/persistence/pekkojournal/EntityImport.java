@@ -12,6 +12,7 @@ import dev.parvi.protobuf.SnapshotRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Appends the missing events of one entity in batches. The events for one row of the journal are stored together, so a pass can end at any time. */
@@ -47,11 +48,33 @@ final class EntityImport {
 
     /** Returns the number of imported events that the entity has afterwards. */
     long run() {
+        var history = missing.history();
+        var needsCheck = copy.imported() > 0 && !copy.isServed() && history.missingTo() > 0;
+        var newest = needsCheck
+                ? history.snapshots().newestUpTo(persistenceId, Long.MAX_VALUE)
+                : Optional.<JournalSnapshot>empty();
         missing.forEach(this::add);
         flush();
+        newest.filter(found -> found.sequenceNr() >= history.missingTo()).ifPresent(this::requireAgreement);
         if (snapshotRevision >= 0 && head - snapshotRevision >= SNAPSHOT_EVENTS)
             state.snapshot().ifPresent(this::save);
         return head;
+    }
+
+    /** Deleted rows cannot be mapped again. Only a snapshot shows whether a second writer or an earlier mapping has made their copy wrong. */
+    private void requireAgreement(JournalSnapshot snapshot) {
+        var mapping = missing.mapping();
+        var target = missing.target();
+        if (mapping.entities().isEmpty()) return;
+        var then = new ImportedState(mapping, target, persistenceId);
+        then.load(StoredCopy.of(copy.store(), target, persistenceId), snapshots, snapshot.sequenceNr());
+        boolean agrees = mapping.agrees(target, snapshot, then.state())
+                .or(() -> mapping.snapshotIfMapped(target, snapshot)
+                        .map(event -> then.afterOnly(event).equals(then.state())))
+                .orElse(true);
+        if (!agrees)
+            throw new NotImported(copy.entity() + " differs from " + CheckedMapping.placeOf(snapshot)
+                    + ": a second writer has changed events that are deleted now, or a mapping was wrong");
     }
 
     private void add(List<JournalRecord> ofRow) {
@@ -59,7 +82,7 @@ final class EntityImport {
         if (copy.isServed())
             throw new NotImported("a node has changed " + copy.entity() + ", which lacks number " + number
                     + " of the journal's " + persistenceId + ": both systems have accepted commands");
-        if (snapshotRevision < 0) snapshotRevision = state.load(copy, snapshots);
+        if (snapshotRevision < 0) snapshotRevision = state.load(copy, snapshots, Long.MAX_VALUE);
         ofRow.forEach(state::apply);
         var bytes = ofRow.stream().mapToLong(JournalRecord::getSerializedSize).sum();
         var limits = copy.store().appendLimits();

@@ -28,13 +28,20 @@ final class ImportedState {
                 entity == null ? null : CommandPipeline.of(entity, target.id(), CommandPipeline.Limits.NO_OUTCOMES);
     }
 
-    /** Replays the stored events. Returns the revision of the snapshot from which it began, or 0. */
-    long load(StoredCopy copy, EntitySnapshots snapshots) {
+    /** Replays the stored events up to this sequence number. Returns the revision of the snapshot from which it began, or 0. */
+    long load(StoredCopy copy, EntitySnapshots snapshots, long sequenceNr) {
         if (pipeline == null || copy.imported() == 0) return 0;
         var snapshot = StoreRetries.get(() -> snapshots.load(copy.entity(), SnapshotRange.upTo(copy.imported())));
-        if (snapshot.isPresent()) pipeline.restore(snapshot.get().envelope().getSnapshot());
+        if (snapshot.isPresent()
+                && copy.after(snapshot.get().stored().revision() - 1)
+                                .peek()
+                                .getOrigin()
+                                .getSequenceNr()
+                        <= sequenceNr)
+            pipeline.restore(snapshot.get().envelope().getSnapshot());
         var start = pipeline.revision();
-        for (var events = copy.after(start); events.hasNext(); ) apply(events.next());
+        for (var events = copy.after(start);
+                events.hasNext() && events.peek().getOrigin().getSequenceNr() <= sequenceNr; ) apply(events.next());
         return start;
     }
 

@@ -11,9 +11,11 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
 import dev.parvi.protobuf.JournalRecord;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -23,11 +25,13 @@ import java.util.function.Consumer;
 /** Compares the latest snapshot of each persistence id with the state that its entity has after the same events. Writes nothing. */
 public final class JournalComparison {
     private static final int STATE_LENGTH_MAX = 200;
+    private static final int STARTS_MAX = 20;
 
     private final PekkoJournal journal;
     private final CheckedMapping mapping;
     private final BiConsumer<Verdict, String> onFinding;
     private final Map<Verdict, Long> counts = new EnumMap<>(Verdict.class);
+    private final Map<String, Long> leftOut = new HashMap<>();
     private final LongAdder events = new LongAdder();
     private final LongAdder laterEvents = new LongAdder();
 
@@ -39,15 +43,19 @@ public final class JournalComparison {
         NOT_COMPARED
     }
 
-    /** @param laterEvents the events after the snapshots that were compared */
-    public record Result(long agree, long differ, long notCompared, long events, long laterEvents) {}
+    /**
+     * @param laterEvents the events after the snapshots that were compared
+     * @param leftOut the number of persistence ids that the mapping skips, by their start
+     */
+    public record Result(
+            long agree, long differ, long notCompared, long events, long laterEvents, Map<String, Long> leftOut) {}
 
     private record Judged(Verdict verdict, String sentence) {}
 
     /** @param onFinding receives a sentence for each entity that does not agree, from one thread at a time */
     public JournalComparison(PekkoJournal journal, CheckedMapping mapping, BiConsumer<Verdict, String> onFinding) {
         this.journal = journal;
-        this.mapping = mapping.with(journal.settings());
+        this.mapping = mapping.with(journal);
         this.onFinding = onFinding;
     }
 
@@ -105,9 +113,7 @@ public final class JournalComparison {
     private void checkUnvisited(String entity, String persistenceId) {
         try {
             var history = journal.history(persistenceId);
-            if (mapping.target(persistenceId)
-                    .filter(target -> target.persistenceId().equals(entity))
-                    .isEmpty())
+            if (mapping.targetOfCopy(entity, persistenceId).isEmpty())
                 report(new Judged(
                         Verdict.NOT_COMPARED, "the mapping does not give " + entity + ", which was imported"));
             else if (!history.hasEvents() && history.missingTo() == 0)
@@ -126,11 +132,18 @@ public final class JournalComparison {
                             journal.historyAt(found)
                                     .ifPresent(history -> report(
                                             history.<Judged>read(current -> judge.apply(current, target.get()))));
+                        else if (journal.historyAt(found).isPresent())
+                            onLeftOut(found.key().persistenceId());
                     } catch (NotImported | DamagedRecord refusal) {
                         if (journal.historyAt(found).isPresent()) report(refusal);
                     }
                 },
                 share -> onProgress.accept(progress(share)));
+    }
+
+    private synchronized void onLeftOut(String persistenceId) {
+        var start = persistenceId.replaceFirst("(?s)\\P{L}.*", "");
+        leftOut.merge(leftOut.size() < STARTS_MAX || leftOut.containsKey(start) ? start : "", 1L, Long::sum);
     }
 
     private void report(RuntimeException refusal) {
@@ -153,19 +166,23 @@ public final class JournalComparison {
                 counts.getOrDefault(Verdict.DIFFERS, 0L),
                 counts.getOrDefault(Verdict.NOT_COMPARED, 0L),
                 events.sum(),
-                laterEvents.sum());
+                laterEvents.sum(),
+                new TreeMap<>(leftOut));
     }
 
     /** Applies the events of one entity, and keeps its state at the snapshot. */
     private final class Replay {
         private final Target target;
+        private final JournalHistory history;
         private final ImportedState state;
         private Optional<JournalSnapshot> snapshot;
         private Message atSnapshot;
         private long later;
+        private boolean isFromSnapshot;
 
         Replay(JournalHistory history, Target target, long numberMax) {
             this.target = target;
+            this.history = history;
             this.state = new ImportedState(mapping, target, history.persistenceId());
             this.atSnapshot = state.state();
             // A snapshot before deleted events may describe a state that the entity never has.
@@ -178,8 +195,11 @@ public final class JournalComparison {
             state.apply(record);
             events.increment();
             if (snapshot.isPresent()
-                    && record.getOrigin().getSequenceNr() <= snapshot.get().sequenceNr()) atSnapshot = state.state();
-            else if (record.getOrigin().getIsSnapshot()) snapshot = Optional.empty();
+                    && record.getOrigin().getSequenceNr() <= snapshot.get().sequenceNr()) {
+                atSnapshot = state.state();
+                isFromSnapshot = record.getOrigin().getIsSnapshot()
+                        && record.getOrigin().getSequenceNr() == snapshot.get().sequenceNr();
+            } else if (record.getOrigin().getIsSnapshot()) snapshot = Optional.empty();
             else later++;
         }
 
@@ -190,6 +210,13 @@ public final class JournalComparison {
             var agrees = mapping.agrees(target, snapshot.get(), atSnapshot);
             if (agrees.isEmpty())
                 return new Judged(Verdict.NOT_COMPARED, "the mapping has no method agrees for " + place);
+            if (agrees.get()
+                    && isFromSnapshot
+                    && history.hasEventsAfter(snapshot.get().sequenceNr()))
+                return new Judged(
+                        Verdict.NOT_COMPARED,
+                        target.persistenceId() + " has its state from " + place
+                                + ", and no later one checks its events");
             laterEvents.add(later);
             if (agrees.get()) return new Judged(Verdict.AGREES, "");
             var text = TextFormat.printer()

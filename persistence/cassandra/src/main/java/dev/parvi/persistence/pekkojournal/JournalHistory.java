@@ -78,6 +78,14 @@ final class JournalHistory {
         return first > 0;
     }
 
+    boolean hasEventsAfter(long sequenceNr) {
+        return hasEvents() && tables.firstAfter(highest, sequenceNr) > 0;
+    }
+
+    boolean isInOnePartition() {
+        return lowest == highest.number();
+    }
+
     /** Returns the last number of the missing beginning, or 0. Events can be gone without a mark, as after a time to live. */
     long missingTo() {
         if (hasEvents()) return first - 1;

@@ -88,6 +88,10 @@ final class JournalTables {
         if (keyspace.isEmpty() || table.isEmpty())
             throw new UnusableStore("there is no table " + keyspaceName + "." + settings.table() + ": "
                     + others(session, settings.table()));
+        if (!settings.metadataTable().equals("metadata")
+                && keyspace.get().getTable(settings.metadataTable()).isEmpty())
+            throw new UnusableStore("there is no table " + keyspaceName + "." + settings.metadataTable()
+                    + ": check parvi.pekko-journal.metadata-table");
         requireShape(keyspaceName, table.get());
         return new JournalTables(session, keyspace.get(), settings);
     }

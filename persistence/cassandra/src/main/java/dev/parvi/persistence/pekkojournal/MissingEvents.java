@@ -60,7 +60,8 @@ record MissingEvents(JournalHistory history, CheckedMapping mapping, Target targ
         if (found.isPresent()) return found;
         var hasTable = history.snapshots().name().isPresent();
         var beginsEmpty = mapping.beginsEmpty(target, history.persistenceId());
-        if (!hasTable && !beginsEmpty && copy.reached() >= missingTo) return found;
+        if (history.snapshots().newestUpTo(history.persistenceId(), missingTo).isPresent())
+            throw new NotImported(lack + ", and its snapshot is older: let the application take another one");
         if (!beginsEmpty)
             throw new NotImported(lack
                     + (hasTable

@@ -77,8 +77,13 @@ public final class PekkoJournal implements AutoCloseable {
                 ? new PluginReplay(deletedTo, settings, sink)
                 : PluginReplay.behindHole(tables.lastNumber(key.at(below)), settings, sink);
         replay.onPartition();
-        for (var partition = key.number(); tables.read(key.at(partition), 0, false, replay::onRow); partition++)
-            replay.onPartition();
+        for (var partition = key.number();
+                tables.read(
+                        key.at(partition),
+                        0,
+                        false,
+                        row -> replay.onLiveRow(row, () -> tables.deletedTo(key.persistenceId())));
+                partition++) replay.onPartition();
         replay.end();
         sink.end();
         if (deletedTo > 0 && sink.isCounted()) inspection.onDeleted(hasSnapshot(key.persistenceId(), deletedTo), false);
@@ -88,9 +93,9 @@ public final class PekkoJournal implements AutoCloseable {
         return tables.snapshots().oldestFrom(persistenceId, from).isPresent();
     }
 
-    /** Returns whether the table of the snapshots was found. */
-    public boolean hasSnapshotTable() {
-        return tables.snapshots().name().isPresent();
+    /** Returns the table of the snapshots, if it was found. */
+    public Optional<String> snapshotTable() {
+        return tables.snapshots().name();
     }
 
     /** Passes every partition of the plugin's tables to the consumer, from several threads. */

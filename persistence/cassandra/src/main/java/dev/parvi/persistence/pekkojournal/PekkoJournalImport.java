@@ -57,6 +57,7 @@ public final class PekkoJournalImport {
      * @param leftOut persistence ids that the mapping skips
      * @param isWritten whether the application has stored events during the pass
      * @param unfinished the prefixes that still need a last pass. Nodes can start if there are none
+     * @param waiting the types that this pass has finished, and whose consumers will wait
      */
     public record Result(
             long entities,
@@ -66,7 +67,8 @@ public final class PekkoJournalImport {
             long leftOut,
             long refused,
             boolean isWritten,
-            List<String> unfinished) {}
+            List<String> unfinished,
+            List<String> waiting) {}
 
     /**
      * Closes the store for nodes.
@@ -77,7 +79,7 @@ public final class PekkoJournalImport {
             PekkoJournal journal, EventStore store, CheckedMapping mapping, Consumer<String> onRefusal) {
         this.journal = journal;
         this.store = store;
-        this.mapping = mapping.with(journal.settings());
+        this.mapping = mapping.with(journal);
         this.onRefusal = onRefusal;
         this.snapshots = new EntitySnapshots(store, mapping.entities().values());
         this.unfinished = new UnfinishedImport(store, mapping.prefix());
@@ -89,9 +91,10 @@ public final class PekkoJournalImport {
         var log = new PassLog(store, journal.keyspace(), mapping.prefix());
         journal.walk(log.ranges(), range -> copy(range, log), progress);
         log.complete();
+        var waiting = List.<String>of();
         if (pass != Pass.LIVE && !isWritten) {
             visited.forEachOther(store, unfinished.covered(), () -> progress.accept(1), this::checkUnvisited);
-            if (refused.sum() == 0 || pass == Pass.LAST_WITH_REFUSALS) unfinished.finish();
+            if (refused.sum() == 0 || pass == Pass.LAST_WITH_REFUSALS) waiting = unfinished.finish();
         }
         return new Result(
                 entities.sum(),
@@ -101,7 +104,8 @@ public final class PekkoJournalImport {
                 leftOut.sum(),
                 refused.sum(),
                 isWritten,
-                unfinished.prefixes());
+                unfinished.prefixes(),
+                waiting);
     }
 
     private void copy(JournalRange known, PassLog log) {
@@ -141,10 +145,12 @@ public final class PekkoJournalImport {
             return;
         }
         var imported = complete(history.get(), target);
-        // A partition that is almost full may soon stop representing its history.
+        // The digest must cover the whole history, also soon after a partition that is almost full.
         var size = journal.settings().partitionSize();
-        if (imported.isPresent() && found.table() == Table.MESSAGES && (found.last() - 1) % size < size * 9 / 10)
-            next.putDone(digest, imported.getAsLong());
+        if (imported.isPresent()
+                && found.table() == Table.MESSAGES
+                && history.get().isInOnePartition()
+                && (found.last() - 1) % size < size * 9 / 10) next.putDone(digest, imported.getAsLong());
     }
 
     /** Returns the number of the entity's imported events, or an empty result if it was refused. */
@@ -174,8 +180,7 @@ public final class PekkoJournalImport {
     /** A finished import may have had another mapping, for other entities of the type. */
     private void checkUnvisited(String entity, String persistenceId) {
         try {
-            var target = mapping.target(persistenceId)
-                    .filter(found -> found.persistenceId().equals(entity));
+            var target = mapping.targetOfCopy(entity, persistenceId);
             if (target.isEmpty() && unfinished.isContinued())
                 throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
                         + ", which the mapping no longer gives");

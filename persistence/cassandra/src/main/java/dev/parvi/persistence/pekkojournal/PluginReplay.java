@@ -2,6 +2,7 @@ package dev.parvi.persistence.pekkojournal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Processes the rows of one persistence id as the plugin's replay does.
@@ -49,6 +50,12 @@ final class PluginReplay {
     /** Starts the next partition. */
     void onPartition() {
         floor = expected;
+    }
+
+    /** Like {@link #onRow}, while the application deletes events. Missing numbers are no gap if its current mark covers them. */
+    void onLiveRow(JournalEvent event, LongSupplier mark) {
+        if (event.sequenceNr() > expected && mark.getAsLong() >= event.sequenceNr() - 1) expected = event.sequenceNr();
+        onRow(event);
     }
 
     /** Adds the next row of the partition, in the order of number and time. */

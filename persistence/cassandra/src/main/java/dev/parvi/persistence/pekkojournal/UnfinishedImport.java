@@ -4,11 +4,15 @@ import dev.parvi.core.copy.ImportGuards;
 import dev.parvi.core.copy.RoleChanges;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.positions.ImportMarks;
+import dev.parvi.core.positions.Positions;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Keeps nodes away from a store until a last pass has ended for each type that a pass has begun. */
 final class UnfinishedImport {
@@ -18,6 +22,7 @@ final class UnfinishedImport {
     private final String prefix;
     private final ImportGuards guards;
     private final boolean isContinued;
+    private final Map<String, Optional<String>> behindByType = new ConcurrentHashMap<>();
     private StoredRole role;
 
     /** @param prefix the start of the names of the entities of this pass */
@@ -36,6 +41,12 @@ final class UnfinishedImport {
     }
 
     void beforeAppend(JournalMapping.Target target) {
+        var behind = behindByType.computeIfAbsent(
+                target.type(), type -> UnhandledEvents.consumerOf(new StoreAdapter(store), type));
+        if (behind.isPresent())
+            throw new NotImported(
+                    target.persistenceId() + " gets no events until the consumer " + behind.get()
+                            + " has handled all that nodes have stored: open the store with --accept-refused, and let it catch up");
         add(EntityName.prefixOf(target.type()));
         guards.beforeAppend(target.persistenceId());
     }
@@ -55,12 +66,16 @@ final class UnfinishedImport {
         return prefixes().stream().filter(each -> each.startsWith(prefix)).toList();
     }
 
-    synchronized void finish() {
+    /** Returns the types whose consumers will wait. */
+    synchronized List<String> finish() {
         var covered = covered();
-        for (var each : covered)
-            if (!each.isEmpty())
-                StoreRetries.get(() -> ImportMarks.finish(
-                        new StoreAdapter(store), EntityName.parse(each).type()));
+        var logs = new StoreAdapter(store);
+        var types = covered.stream()
+                .map(each -> EntityName.parse(each).type())
+                .filter(type -> !type.isEmpty() && StoreRetries.get(() -> new Positions(logs).isImported(type)))
+                .sorted()
+                .toList();
+        for (var type : types) StoreRetries.get(() -> ImportMarks.finish(logs, type));
         var rest = prefixes().stream().filter(each -> !covered.contains(each)).toList();
         role = RoleChanges.store(
                 store,
@@ -68,5 +83,6 @@ final class UnfinishedImport {
                 rest.isEmpty()
                         ? ImportGuards.reopened(role)
                         : role.role().toBuilder().clearJournalPrefixes().addAllJournalPrefixes(rest));
+        return types;
     }
 }

@@ -197,6 +197,20 @@ class PekkoJournalImportIT {
         assertThat(refusals).isEmpty();
     }
 
+    @Test
+    void a_second_writer_in_an_earlier_partition_is_noticed() {
+        try (var small = new StockApplication(StockRing.stockConfig(keyspace, 5))) {
+            var owner = small.own("cart|1");
+            owner.store("a");
+            var other = small.own("cart|1");
+            IntStream.range(0, 6).forEach(n -> owner.store("b"));
+            importAll(new Carts(), "target-partition-size = 5");
+            other.store("c");
+            importAll(new Carts(), "target-partition-size = 5");
+            assertThat(refusals).singleElement().asString().contains("has another event at revision 2");
+        }
+    }
+
     private Result importAll(JournalMapping mapping, String... settings) {
         try (var journal = StockRing.journal(keyspace, settings)) {
             return new PekkoJournalImport(

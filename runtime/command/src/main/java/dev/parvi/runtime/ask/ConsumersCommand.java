@@ -78,11 +78,13 @@ public final class ConsumersCommand implements Callable<Integer> {
             read(answer)
                     .getConsumersList()
                     .forEach(each -> each.getHeldList().forEach(one -> held.put(one.getEntity(), one.getRevision())));
+            var isAfterJournal = read(answer).getConsumersList().stream()
+                    .anyMatch(each -> each.getStopped().equals(ConsumerAdmin.AFTER_JOURNAL));
             if (change.isForAll() && held.isEmpty()) out.println(json ? "{}" : "No event is held.");
             for (var entity : change.isForAll() ? held.keySet() : List.of(change.entity())) {
                 // The node refuses the revision of an event that is not held.
                 var changed = change.send(node, url, String.valueOf(name), entity, held.getOrDefault(entity, 1L));
-                out.println(json ? changed : change.result(String.valueOf(name), entity));
+                out.println(json ? changed : change.result(String.valueOf(name), entity, isAfterJournal));
                 out.flush();
             }
         } else if (json) out.println(answer);
@@ -161,7 +163,7 @@ public final class ConsumersCommand implements Callable<Integer> {
                 names = "--reset",
                 paramLabel = "POSITION",
                 description =
-                        "first: deliver all events again; commands that an earlier release has rejected may then take effect. end: skip all existing events.")
+                        "first: deliver all events again; commands that an earlier release has rejected may then take effect. end: skip all existing events, or only the imported ones of a Pekko journal.")
         private @Nullable String reset;
 
         /** Returns the response of the node. */
@@ -182,13 +184,14 @@ public final class ConsumersCommand implements Callable<Integer> {
             return retry != null ? retry : skip != null ? skip : String.valueOf(force);
         }
 
-        private String result(String consumer, String entity) {
+        private String result(String consumer, String entity, boolean isAfterJournal) {
+            if (isAfterJournal && "end".equals(reset))
+                return "The consumer continues with the first event after the import. Imported events schedule no commands.";
             if (force != null && Purger.isName(consumer))
                 return "The data of " + entity + " is purged now. Consumers never receive its remaining events.";
             if (reset == null) return "The consumer continues with " + entity + ".";
             return reset.equals("end")
-                    ? "The consumer continues with the next event. Earlier events schedule no commands.\n"
-                            + "If the import of a journal had stopped it, that is the first event after the import."
+                    ? "The consumer continues with the next event. Earlier events schedule no commands."
                     : RISK_OF_FIRST;
         }
     }

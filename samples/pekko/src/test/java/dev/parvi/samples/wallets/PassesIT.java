@@ -9,8 +9,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.copy.RoleChanges;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.persistence.EventLog;
@@ -19,6 +21,7 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.persistence.pekkojournal.CheckedMapping;
+import dev.parvi.persistence.pekkojournal.JournalComparison;
 import dev.parvi.persistence.pekkojournal.JournalEvent;
 import dev.parvi.persistence.pekkojournal.JournalMapping;
 import dev.parvi.persistence.pekkojournal.JournalSnapshot;
@@ -238,17 +241,102 @@ final class PassesIT {
         assertRefused("both systems have accepted commands");
     }
 
+    @Test
+    void a_wrong_copy_of_events_that_are_deleted_since_is_found_by_a_snapshot() {
+        old.credit(own + "trim", 20);
+        pass(returning(Wallet.toppedUp(7)), Pass.LIVE);
+        old.credit(own + "trim", 25);
+        awaitDeleted("trim", 20);
+        for (var attempt = 0; attempt < 2; attempt++) {
+            pass(new OwnIds(), Pass.LAST);
+            assertRefused("differs from the snapshot 40");
+        }
+    }
+
+    @Test
+    void the_snapshot_that_an_entity_is_made_from_does_not_vouch_for_its_later_events() {
+        old.credit(own + "a", 15);
+        execute("INSERT INTO pekko.metadata (persistence_id, deleted_to) VALUES (?, 10)", "a");
+        var comparing = new OwnIds() {
+            @Override
+            public boolean agrees(Target entity, JournalSnapshot stored, Message state) {
+                return right.agrees(entity, stored, state);
+            }
+        };
+        var result =
+                new JournalComparison(journal, checked(comparing), (verdict, sentence) -> {}).trial(progress -> {});
+        assertThat(List.of(result.agree(), result.notCompared())).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void a_snapshot_before_the_deleted_events_is_not_discarded() {
+        old.credit(own + "a", 15);
+        execute("INSERT INTO pekko.metadata (persistence_id, deleted_to) VALUES (?, 12)", "a");
+        pass(
+                new OwnIds() {
+                    @Override
+                    public boolean beginsEmpty(Target entity) {
+                        return true;
+                    }
+                },
+                Pass.LAST);
+        assertRefused("its snapshot is older");
+    }
+
+    @Test
+    void a_changed_id_does_not_leave_two_entities() {
+        old.credit(own + "a", 1);
+        pass(new OwnIds(), Pass.LAST);
+        pass(
+                new OwnIds() {
+                    @Override
+                    public Optional<Target> entity(String persistenceId) {
+                        return super.entity(persistenceId + "b");
+                    }
+                },
+                Pass.LAST);
+        assertRefused("which now becomes wallet/ab");
+    }
+
+    @Test
+    void a_further_import_waits_for_the_consumers_of_its_type() {
+        old.credit(own + "a", 1);
+        pass(new OwnIds(), Pass.LAST);
+        new ConsumerCheck(
+                        store,
+                        List.of(Wallet.TYPE),
+                        List.of(ConsumerCheck.describe(new WalletProject.Receipts(), false)),
+                        List.of())
+                .record();
+        var logs = new StoreAdapter(store);
+        new Positions(logs).stopAfterImport("wallet", List.of()).join();
+        logs.append(
+                        "wallet/a",
+                        1,
+                        List.of(Logs.event(Wallet.paid(1)).setMethod("Pay").build()))
+                .join();
+        old.credit(own + "b", 1);
+
+        pass(new OwnIds(), Pass.LAST);
+        assertRefused("until the consumer receipts has handled");
+        new Positions(logs).reset("receipts", true).join();
+        assertThat(pass(new OwnIds(), Pass.LAST).stored()).isOne();
+    }
+
     /** Each class of a mapping counts as other code. */
-    private Result pass(JournalMapping mapping, Pass pass) {
-        refusals.clear();
-        seen.clear();
-        var checked = new CheckedMapping(
+    private static CheckedMapping checked(JournalMapping mapping) {
+        return new CheckedMapping(
                 mapping,
                 Map.of("wallet", new Wallet()),
                 "",
                 512,
                 mapping.getClass().hashCode());
-        return new PekkoJournalImport(journal, store, checked, refusals::add).run(pass, progress -> {});
+    }
+
+    private Result pass(JournalMapping mapping, Pass pass) {
+        refusals.clear();
+        seen.clear();
+        return new PekkoJournalImport(journal, store, checked(mapping), refusals::add).run(pass, progress -> {});
     }
 
     private void assertRefused(String reason) {

@@ -17,7 +17,9 @@ import dev.parvi.runtime.command.options.TransferCommand;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.membership.SoleWriter;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -129,6 +131,8 @@ public final class ImportCommand extends TransferCommand {
             var advice = isJson() ? err() : out();
             advice.println(nextStep(result));
             advice.flush();
+            if (prefix.isEmpty() && result.leftOut() > 0 && result.entities() + result.refused() == 0)
+                return StartFailure.Exit.USAGE.code();
             var hasFailed = result.refused() > 0 && !acceptsRefused || result.isWritten() && !isLive;
             return (hasFailed ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK).code();
         }
@@ -144,7 +148,8 @@ public final class ImportCommand extends TransferCommand {
         counts.put("idsLeftOut", result.leftOut());
         counts.put("refused", result.refused());
         var sentence = "Imported " + counted(result.entities(), "entity", "entities") + " with "
-                + counted(result.events(), "event", "events") + " (" + before + " from an earlier run), "
+                + counted(result.events(), "event", "events") + " (" + before + " from an earlier run), stored "
+                + counted(result.stored(), "new event", "new events") + ", "
                 + (result.fromSnapshots() == 0
                         ? ""
                         : "took " + counted(result.fromSnapshots(), "snapshot", "snapshots") + " for deleted events, ")
@@ -152,15 +157,26 @@ public final class ImportCommand extends TransferCommand {
         report(out(), sentence, counts, progress);
     }
 
+    private static String afterLastPass(PekkoJournalImport.Result result) {
+        var lines = new ArrayList<>(List.of("Check the result with parvi compare, and start the nodes."));
+        if (!result.waiting().isEmpty()) {
+            lines.add("The consumers, webhooks and Kafka outputs of " + String.join(" and ", result.waiting())
+                    + " then wait for one of these:");
+            lines.add("  parvi consumers NAME --reset first   delivers the history, as a read model needs it");
+            lines.add("  parvi consumers NAME --reset end     delivers only the events after the import");
+        }
+        if (result.refused() > 0)
+            lines.add("Warning: nodes will serve " + counted(result.refused(), "refused entity", "refused entities")
+                    + " empty or incomplete. After its first command, an entity can no longer be imported.");
+        return String.join(System.lineSeparator(), lines);
+    }
+
     private String nextStep(PekkoJournalImport.Result result) {
         if (result.entities() + result.refused() == 0)
             return "The mapping gives no entity for this journal: check its method entity, --type and the keyspace.";
-        if (result.unfinished().isEmpty())
-            return "Check the result with parvi compare, and start the nodes. Consumers, webhooks and Kafka outputs of types with imported events wait:\n"
-                    + "  parvi consumers NAME --reset first   delivers the history, as a read model needs it\n"
-                    + "  parvi consumers NAME --reset end     delivers only the events after the import";
+        if (result.unfinished().isEmpty()) return afterLastPass(result);
         if (result.refused() > 0 && !acceptsRefused)
-            return "No node starts on this store yet. Correct the mapping and repeat the command; use an empty store if a copy has become wrong.\n"
+            return "No node starts on this store yet. Correct the mapping and repeat the command. If a copy has become wrong, begin again with the store as it was before the move.\n"
                     + "To serve the refused entities as they are, add --accept-refused to the last pass.";
         if (isLive)
             return "No node starts on this store yet. Repeat the command as often as you like; then stop the application, and run it without --live.";

@@ -40,6 +40,11 @@ final class ComparisonReport {
                 fields.writeNumberField("notCompared", result.notCompared());
                 fields.writeNumberField("events", result.events());
                 fields.writeNumberField("laterEvents", result.laterEvents());
+                fields.writeNumberField(
+                        "idsLeftOut",
+                        result.leftOut().values().stream()
+                                .mapToLong(Long::longValue)
+                                .sum());
             }));
         } else {
             if (notCompared > NOT_COMPARED_MAX) out.println("--json lists all entities that could not be compared.");
@@ -47,6 +52,12 @@ final class ComparisonReport {
             sum(result.differ(), "entities differ, or are refused");
             sum(result.notCompared(), "entities could not be compared");
             sum(result.laterEvents(), "events follow the compared snapshots");
+            result.leftOut()
+                    .forEach((start, count) -> sum(
+                            count,
+                            start.isEmpty()
+                                    ? "other ids are left out"
+                                    : "ids that begin with " + start + " are left out"));
         }
         out.flush();
         if (result.differ() > 0) return StartFailure.Exit.DAMAGE;

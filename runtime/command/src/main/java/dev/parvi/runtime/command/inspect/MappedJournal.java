@@ -49,7 +49,7 @@ public final class MappedJournal implements AutoCloseable {
     }
 
     static void warnOfSnapshots(PekkoJournal journal, PrintWriter err) {
-        if (!journal.hasSnapshotTable())
+        if (journal.snapshotTable().isEmpty())
             err.println(
                     "No snapshots are read. If the application has any, name their table in parvi.pekko-journal.snapshot-table.");
     }
