@@ -161,11 +161,11 @@ record Call<R>(
     }
 
     CompletableFuture<Reply<R>> sendAsync() {
-        return new RetryingCall<>(this).start();
+        return new RetryingCall<>(this, false).start();
     }
 
     Reply<R> send() {
-        var reply = sendAsync();
+        var reply = new RetryingCall<>(this, true).start();
         try {
             return reply.get();
         } catch (ExecutionException failed) {

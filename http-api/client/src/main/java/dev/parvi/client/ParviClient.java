@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.transcoding.Binding;
 import dev.parvi.transcoding.PathTemplate;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -22,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -277,6 +280,29 @@ public final class ParviClient implements AutoCloseable {
     /** Sends a request. If the future is cancelled or times out, the request is cancelled. */
     CompletableFuture<AttemptResponse> exchange(HttpRequest request) {
         return open(request, BodyHandlers.ofByteArray());
+    }
+
+    /**
+     * Like {@link #exchange}, for a caller that waits. With two cores or fewer, {@link HttpClient#sendAsync} starts a thread for each response. A pooled
+     * thread then sends the request, and an interrupt cancels it.
+     */
+    CompletableFuture<AttemptResponse> exchangeForWaiting(HttpRequest request) {
+        if (ForkJoinPool.getCommonPoolParallelism() > 1) return exchange(request);
+        var answer = new CompletableFuture<AttemptResponse>();
+        var sending = new FutureTask<@Nullable Void>(
+                () -> {
+                    try {
+                        answer.complete(AttemptResponse.of(http.send(request, BodyHandlers.ofByteArray())));
+                    } catch (IOException | InterruptedException | RuntimeException failure) {
+                        answer.completeExceptionally(failure);
+                    }
+                },
+                null);
+        answer.whenComplete((received, failure) -> {
+            if (failure != null) sending.cancel(true);
+        });
+        executor().execute(sending);
+        return answer;
     }
 
     CompletableFuture<AttemptResponse> open(HttpRequest request, HttpResponse.BodyHandler<byte[]> handler) {

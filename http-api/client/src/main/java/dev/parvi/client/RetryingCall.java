@@ -25,6 +25,7 @@ final class RetryingCall<R> {
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
 
     private final Call<R> call;
+    private final boolean blocks;
     private final ParviClient parvi;
     private final NodeRotation nodes;
     private final long startNanos = System.nanoTime();
@@ -41,7 +42,8 @@ final class RetryingCall<R> {
     private Problem latest = Problem.ofSilence("no attempt was made");
     private @Nullable Future<?> current;
 
-    RetryingCall(Call<R> call) {
+    RetryingCall(Call<R> call, boolean blocks) {
+        this.blocks = blocks;
         this.call = call;
         this.parvi = call.parvi();
         this.nodes = new NodeRotation(parvi.nodes(), call.receiver());
@@ -76,7 +78,7 @@ final class RetryingCall<R> {
             fail(noToken);
             return;
         }
-        var answer = parvi.exchange(request);
+        var answer = blocks ? parvi.exchangeForWaiting(request) : parvi.exchange(request);
         answer.orTimeout(time.toNanos(), TimeUnit.NANOSECONDS).whenCompleteAsync(this::onEnd, parvi.executor());
         current = answer;
     }
