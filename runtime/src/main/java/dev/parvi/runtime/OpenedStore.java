@@ -35,7 +35,7 @@ record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes, List<S
         var timeout = Collections.max(List.of(all.persistence().giveUpAfter(), RETRIES_MIN));
         StoreOwnership.require(store, all.node(), directory, timeout);
         var unserved =
-                StoredSchemas.require(store, code.types(), code.consumers(), code.connectors(), all.node(), timeout);
+                StoredSchemas.require(store, code.entities(), code.consumers(), code.connectors(), all.node(), timeout);
         var hasIndexes = orRefuseStart(() -> store.lists().isPresent()
                 && UnusableStore.retryFor(() -> StoredIndexes.declare(store, code.entities()), timeout));
         return new OpenedStore(

@@ -113,16 +113,25 @@ final class RetentionTask implements AutoCloseable {
                         .collect(Collectors.toSet()));
     }
 
-    /** Each type gets one page, so that a large one does not delay the others. A page with a long history may take minutes. */
+    /** Works for as long as it then pauses, so that the rate follows the speed of the store. */
     private void remove(Runnable onProgress) throws InterruptedException, ExecutionException {
+        var begun = System.nanoTime();
+        while (removePages(onProgress) && System.nanoTime() - begun < PAUSE.toNanos()) continue;
+    }
+
+    /** Each type gets one page, so that a large one does not delay the others. A page with a long history may take minutes. Returns whether more follow. */
+    private boolean removePages(Runnable onProgress) throws InterruptedException, ExecutionException {
+        var hasMore = false;
         for (var pass : passes) {
-            if (!releases.isLeader() || !mayRemove()) return;
+            if (!releases.isLeader() || !mayRemove()) return false;
             var step = pass.step();
             while (step.copy()
                             .completeOnTimeout(null, PROGRESS_EVERY.toSeconds(), TimeUnit.SECONDS)
                             .get()
                     == null) onProgress.run();
+            hasMore |= step.get();
         }
+        return hasMore;
     }
 
     private void measure() throws InterruptedException, ExecutionException {

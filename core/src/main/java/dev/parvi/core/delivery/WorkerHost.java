@@ -23,6 +23,11 @@ public interface WorkerHost {
 
     DeliveryStore store();
 
+    /** Returns the same instance for all workers that share their reads. */
+    default HintedReads hintedReads() {
+        return new HintedReads(store());
+    }
+
     /** Returns the client for lists, and for one attempt of a command. Each attempt ends, at the latest at its deadline. */
     EntityClient client();
 

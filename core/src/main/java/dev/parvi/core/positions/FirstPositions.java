@@ -28,6 +28,14 @@ public final class FirstPositions {
                 : CompletableFuture.completedFuture(null));
     }
 
+    /** Stores this cursor for each worker of these consumers that has no position. */
+    public static CompletableFuture<Void> store(DeliveryStore store, List<String> consumers, String cursor) {
+        return CompletableFuture.allOf(consumers.stream()
+                .flatMap(consumer -> Workers.quarters().stream()
+                        .map(quarter -> begin(store, new PositionLog(store, consumer, quarter), cursor)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Only reads, because a recovery would take the log from a worker that runs. */
     private static CompletableFuture<Boolean> isEmpty(DeliveryStore store, PositionLog log) {
         return store.head(log.name()).thenApply(head -> head == 0);

@@ -80,6 +80,24 @@ public final class RetentionPass {
                 .thenApply(isDone -> !isDone));
     }
 
+    /** Records the first passes of a type without entities, which would find nothing. */
+    public static CompletableFuture<Void> skipFirst(Logs logs, EntityType<?, ?> type, long nowMillis) {
+        var kinds = new ArrayList<DataKind>();
+        if (type.retention().isDeclared()) kinds.add(DataKind.RETENTION_PASSES);
+        if (RemovalReason.anyAppliesTo(type)) kinds.add(DataKind.ANSWER_PASSES);
+        var ended = RetentionStatus.newBuilder()
+                .setBegunMillis(nowMillis)
+                .setEndedMillis(nowMillis)
+                .setCompleteMillis(nowMillis)
+                .build();
+        return Futures.inTurn(
+                kinds,
+                kind -> read(logs, kind, type.name())
+                        .thenCompose(stored -> stored.head() > 0
+                                ? Futures.done()
+                                : stored.replace(ended, STATUSES_MAX).thenAccept(any -> {})));
+    }
+
     /** Returns the stored status of the removals by age. It has an entry as soon as all nodes have run with retention for the type. */
     public static CompletableFuture<RetentionStatus> statusOf(Logs logs, String type) {
         return read(logs, DataKind.RETENTION_PASSES, type).thenApply(LastEntry::message);
@@ -202,6 +220,7 @@ public final class RetentionPass {
         if (status.getHeld() == 0) status.setCompleteMillis(status.getBegunMillis());
         status.setEndedMillis(Math.max(1, setting.clock().millis()))
                 .setLastHeld(status.getHeld())
+                .setLastTookMillis(setting.clock().millis() - status.getBegunMillis())
                 .clearLastReasons()
                 .addAllLastReasons(List.copyOf(status.getReasonsList()))
                 .clearHeld()

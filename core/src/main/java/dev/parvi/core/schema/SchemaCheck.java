@@ -168,6 +168,21 @@ public final class SchemaCheck {
                 .toList();
     }
 
+    /** Only a store that cannot list the entities of one type needs the answer. */
+    private boolean knowsAllTypes() {
+        return catalog.message().getIsComplete()
+                || !store.listsByPrefix() && new StoredTypes(store).hasOnly(stored.keySet());
+    }
+
+    /** Returns the types that this release adds to a store in use, if it is certain that they had no entities when the schemas were read. */
+    public List<EntityType<?, ?>> newTypes() {
+        var added = types.stream()
+                .filter(type -> catalog.revision() > 0 && !stored.containsKey(type.name()))
+                .filter(type -> StoreReads.get(store.head(DataKind.IMPORTS.logOf(type.name()))) == 0)
+                .toList();
+        return added.isEmpty() || knowsAllTypes() ? added : List.of();
+    }
+
     /** Returns the entity types that have stored events, but are not among those of this release. */
     public List<String> unserved() {
         var served = types.stream().map(EntityType::name).toList();
@@ -193,6 +208,9 @@ public final class SchemaCheck {
         return catalog.revision() > 0 && next.equals(stored)
                 || catalog.replace(
                         store,
-                        SchemaCatalog.newBuilder().addAllSchemas(next.values()).build());
+                        SchemaCatalog.newBuilder()
+                                .addAllSchemas(next.values())
+                                .setIsComplete(knowsAllTypes())
+                                .build());
     }
 }

@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Waits for the store. */
-final class StoreReads {
+public final class StoreReads {
     private static final long SECONDS_MAX = 30;
 
     private StoreReads() {}
 
-    static <T> T get(CompletableFuture<T> answer) {
+    public static <T> T get(CompletableFuture<T> answer) {
         try {
             return answer.get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException failure) {

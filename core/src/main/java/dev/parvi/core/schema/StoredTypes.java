@@ -40,6 +40,20 @@ final class StoredTypes {
         return false;
     }
 
+    /** Returns whether the store is small enough to be listed, and has entities of no other types than these. */
+    boolean hasOnly(Collection<String> types) {
+        var cursor = "";
+        for (var n = 0; n < PAGES_MAX; n++) {
+            var page = StoreReads.get(store.entities("", cursor, PAGE));
+            if (page.entities().stream()
+                    .map(extent -> type(extent.entity()))
+                    .anyMatch(type -> !type.isEmpty() && !types.contains(type))) return false;
+            cursor = page.next();
+            if (cursor.isEmpty()) return true;
+        }
+        return false;
+    }
+
     /** Returns the types in a store of a release that recorded no schemas, each with the name of the event message only. */
     Collection<EventSchema> find() {
         var found = new TreeMap<String, EventSchema>();

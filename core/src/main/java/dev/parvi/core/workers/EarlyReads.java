@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class EarlyReads {
     private static final int READS_MAX = 16;
-    private static final int EVENTS_MAX = 100;
+
     private static final long WAIT_MILLIS_MAX = 2_000;
     private static final Duration OVERLOAD_PAUSE = DeliveryStore.FEED_DELAY_MAX;
 
@@ -85,10 +85,10 @@ final class EarlyReads {
         var handled = lanes.handledRevision(entity);
         var next = handled > 0
                 ? CompletableFuture.completedFuture(handled + 1)
-                : host.store().nextInFeed(entity, cursor);
+                : host.hintedReads().nextInFeed(entity, cursor, last);
         return next.thenCompose(first -> first == 0 || first > last
                         ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
-                        : host.store().read(entity, first, last, EVENTS_MAX))
+                        : host.hintedReads().events(entity, first, last))
                 .thenCompose(events -> events.isEmpty() || events.get(0).revision() == last
                         ? CompletableFuture.completedFuture(events)
                         : unlessImported(events))

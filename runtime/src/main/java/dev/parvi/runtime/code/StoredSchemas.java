@@ -4,6 +4,7 @@ import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.schema.RpcCheck;
 import dev.parvi.core.schema.SchemaCheck;
 import dev.parvi.core.schema.SchemaCheck.Problem;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
@@ -33,13 +34,13 @@ public final class StoredSchemas {
      */
     public static Map<String, String> require(
             EventStore store,
-            List<EntityType<?, ?>> types,
+            List<Entity<?, ?>> entities,
             List<EventConsumer<?>> consumers,
             Connectors connections,
             NodeSettings settings,
             Duration timeout) {
         try {
-            return UnusableStore.retryFor(() -> require(store, types, consumers, connections, settings), timeout);
+            return UnusableStore.retryFor(() -> require(store, entities, consumers, connections, settings), timeout);
         } catch (UnusableStore failure) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
         }
@@ -53,10 +54,11 @@ public final class StoredSchemas {
     /** Records nothing before all comparisons have passed, because a recorded release may always return. */
     private static Map<String, String> require(
             EventStore store,
-            List<EntityType<?, ?>> types,
+            List<Entity<?, ?>> entities,
             List<EventConsumer<?>> running,
             Connectors connections,
             NodeSettings settings) {
+        var types = entities.stream().<EntityType<?, ?>>map(Entity::type).toList();
         var declared = connections.describe(running);
         var accepted = settings.acceptedChanges();
         if (!accepted.isEmpty()) LOG.warn("parvi.node.accepted-changes: stored data of {} may be misread", accepted);
@@ -71,7 +73,10 @@ public final class StoredSchemas {
             check = new SchemaCheck(store, types);
             check.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
             rpcs = new RpcCheck(store, types, List.of(), consumers.all());
-            rpcs.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
+            rpcs.firstProblem(accepted)
+                    .ifPresent(StoredSchemas::refuse); // A cursor that no worker follows would expire.
+            var added = settings.runsConsumers() ? check.newTypes() : List.<EntityType<?, ?>>of();
+            for (var entity : entities) if (added.contains(entity.type())) NewTypes.begin(store, entity, running);
         } while (!check.record() || !rpcs.record() || !consumers.record());
         connections.onRecorded(consumers.all());
         for (var missing : consumers.missing())

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.limits.Limits;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
@@ -163,6 +164,7 @@ public final class Consumers {
                 listed,
                 new NodeHost.Shared(
                         store,
+                        new HintedReads(store),
                         journal.snapshots(),
                         client,
                         byType,
@@ -201,6 +203,9 @@ public final class Consumers {
         for (var member : cluster.state().getMembers())
             if (SERVING.contains(member.status()) && listed.has(member)) members.add(member);
         var allWant = Divisions.areWantedBy(cluster.state().getMembers());
+        // The workers of one type and slice share their reads. An earlier release assigns them by consumer.
+        var isByType = !shared.store().isFeedPrompt()
+                && members.stream().allMatch(member -> member.hasRole(ListedMembers.RELEASE_ROLE));
         for (var consumer : kinds) {
             var nodes = new HashMap<String, Address>();
             for (var member : members)
@@ -209,7 +214,7 @@ public final class Consumers {
             if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
             else onAllNodes.remove(consumer.name());
 
-            assign(consumer, refreshed(consumer.name(), allWant && consumer.isConsumer()), nodes, self);
+            assign(consumer, refreshed(consumer.name(), allWant && consumer.isConsumer()), nodes, self, isByType);
         }
     }
 
@@ -226,9 +231,11 @@ public final class Consumers {
         return known;
     }
 
-    private void assign(WorkerKind consumer, Divisions known, Map<String, Address> nodes, String self) {
+    private void assign(
+            WorkerKind consumer, Divisions known, Map<String, Address> nodes, String self, boolean isByType) {
         var readers = known.readers();
-        var owners = Assignment.of(consumer.name(), readers.size() > DeliveryStore.WORKERS, nodes.keySet());
+        var owners = Assignment.of(
+                isByType ? consumer.type() : consumer.name(), readers.size() > DeliveryStore.WORKERS, nodes.keySet());
         var here = readers.stream().filter(number -> self.equals(owners.get(number)));
         workersHere.put(consumer.name(), Math.max(1, (int) here.count()));
         for (var number : Workers.all()) {

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.limits.Limits;
 import dev.parvi.core.positions.DeliveryStore;
@@ -41,6 +42,7 @@ class NodeHost implements TurnHost {
      */
     record Shared(
             DeliveryStore store,
+            HintedReads hintedReads,
             EntitySnapshots snapshots,
             EntityClient client,
             Map<String, Entity<?, ?>> entities,
@@ -59,6 +61,11 @@ class NodeHost implements TurnHost {
         this.shared = shared;
         this.type = type;
         this.observer = observer;
+    }
+
+    @Override
+    public HintedReads hintedReads() {
+        return shared.hintedReads();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.parvi.runtime.risks;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.persistence.RiskKind;
 import dev.parvi.protobuf.NodeRisks;
+import dev.parvi.protobuf.RetentionStatus;
 import dev.parvi.protobuf.Risk;
 import dev.parvi.protobuf.RiskReport;
 import dev.parvi.protobuf.Top;
@@ -163,5 +164,17 @@ final class ClusterRisks {
                 .forEach(risk -> report.addChecks(risk.toBuilder()
                         .setAccepted(!risk.getRemedy().isEmpty() && accepted.contains(risk.getName()))));
         return report.build();
+    }
+
+    /** Data that a pass has just examined stays until the next pass gets there. */
+    static List<Risk> ofRetention(String type, Duration window, RetentionStatus status, long nowMillis) {
+        var isRunning = status.getBegunMillis() > 0 && status.getEndedMillis() == 0;
+        var took = Duration.ofMillis(
+                Math.max(status.getLastTookMillis(), isRunning ? nowMillis - status.getBegunMillis() : 0));
+        if (took.compareTo(window) <= 0) return List.of();
+        return List.of(RiskKind.SLOW_RETENTION.found(
+                "a pass over " + type + " takes at least " + took.toSeconds()
+                        + " s, but its data is to be kept for only " + window.toSeconds() + " s",
+                "Give the store more capacity, or the type a longer time."));
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.risks;
 
 import dev.parvi.core.removal.Copies;
+import dev.parvi.core.removal.RetentionPass;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.exchange.HttpSettings;
@@ -59,7 +60,7 @@ public final class RiskWatch {
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
         this.ofStore = new RecentResult<>(
-                () -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors), THREADS));
+                () -> CompletableFuture.supplyAsync(() -> test(node.store(), types, consumers, ofConnectors), THREADS));
         this.explainer = node.entities().explainer(self, this::ofThisNode);
     }
 
@@ -68,10 +69,23 @@ public final class RiskWatch {
     }
 
     private static List<Risk> test(
-            EventStore store, ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) {
+            EventStore store,
+            List<EntityType<?, ?>> types,
+            ConsumerAdmin consumers,
+            Function<EventStore, List<Risk>> ofConnectors) {
         var risks = new ArrayList<>(store.risks());
         try {
             risks.addAll(ofStoredData(store, consumers));
+            for (var type : types) {
+                var window = type.retention().window();
+                if (window != null)
+                    risks.addAll(ClusterRisks.ofRetention(
+                            type.name(),
+                            window,
+                            RetentionPass.statusOf(new StoreAdapter(store), type.name())
+                                    .join(),
+                            System.currentTimeMillis()));
+            }
             risks.addAll(ofConnectors.apply(store));
         } catch (RuntimeException failure) {
             // The store's own risks may have the reason.

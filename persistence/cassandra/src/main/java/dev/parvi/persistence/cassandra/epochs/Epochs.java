@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra.epochs;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
@@ -31,6 +32,9 @@ public final class Epochs {
     /** Without readers, writers end an epoch after this time. That bounds its announcements, and the appends that no watermark covers. */
     private static final Duration LENGTH_MAX = Duration.ofSeconds(30);
 
+    /** The store that has made the last increment gets this lead, so that the others rarely try the next one. */
+    private static final Duration LEAD = LENGTH.dividedBy(4);
+
     private final Requests requests;
     private final FeedCql cql;
     private final Clocks clocks;
@@ -39,6 +43,9 @@ public final class Epochs {
     private volatile @Nullable Seen seen;
     private long since;
     private long sinceNanos;
+
+    /** The epoch that this store has begun last, or has found at its start. */
+    private long own;
 
     /** @param kept the number of epochs whose announcements are kept */
     public Epochs(Requests requests, FeedCql cql, long kept) {
@@ -72,16 +79,32 @@ public final class Epochs {
     }
 
     private CompletableFuture<Void> move(Seen from, Duration length) {
+        boolean leads;
         synchronized (this) {
-            if (since != from.current || clocks.nanos().getAsLong() - sinceNanos < length.toNanos())
+            leads = own == from.current;
+            if (since != from.current
+                    || clocks.nanos().getAsLong() - sinceNanos < (leads ? length : length.plus(LEAD)).toNanos())
                 return CompletableFuture.completedFuture(null);
             // All readers of a node get here at the same moment, and their transactions would contend for one row.
             sinceNanos = clocks.nanos().getAsLong();
         }
+        return leads
+                ? increment(from)
+                : read().thenCompose(now -> now.current == from.current ? increment(now) : Futures.done());
+    }
+
+    private synchronized void onIncremented(long epoch) {
+        own = epoch;
+    }
+
+    private CompletableFuture<Void> increment(Seen from) {
         var first = Math.max(from.first, Math.min(from.first + FORGOTTEN_MAX, from.current + 1 - kept));
         return requests.sendIf(cql.findEpoch(), cql.moveEpoch(from.current, first))
                 .thenAccept(isApplied -> {
-                    if (isApplied) forget(from.first, first);
+                    if (isApplied) {
+                        onIncremented(from.current + 1);
+                        forget(from.first, first);
+                    }
                     // The next epoch counts from the read that finds it, so waiting for the regular read would delay
                     // the feed.
                     var unused = read();
@@ -104,6 +127,7 @@ public final class Epochs {
         if (rows.isEmpty()) throw new IllegalStateException("the table feed_epoch is empty");
         var row = rows.get(0);
         var found = new Seen(row.getLong("current"), row.getLong("first"), begun);
+        if (since == 0) own = found.current;
         if (found.current > since) {
             since = found.current;
             sinceNanos = clocks.nanos().getAsLong();

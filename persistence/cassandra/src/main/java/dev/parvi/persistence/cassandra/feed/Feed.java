@@ -33,11 +33,11 @@ import java.util.stream.LongStream;
  */
 public final class Feed {
     private static final int ENTITIES_MAX = 100;
-    private static final int PARALLEL = 4;
-    private static final int PARALLEL_MAX = 32;
 
-    /** A larger page reads more entities at once. One backup must keep up with all writers. */
-    private static final int EVENTS_A_READ = 150;
+    /** One history can fill a page of a walk, and the other reads are then wasted. */
+    private static final int PARALLEL_HISTORIES = 8;
+
+    private static final int PARALLEL_CHANGES = 32;
 
     private static final int READS_MAX = 200;
     static final long PAUSE_MILLIS = 100;
@@ -51,6 +51,7 @@ public final class Feed {
     private final ClosedEpochs closed;
     private final RingWalk walk;
     private final EntityFeedReader entityReader;
+    private final SharedChunks shared;
 
     private final FeedDelay delay = new FeedDelay();
 
@@ -67,6 +68,7 @@ public final class Feed {
         this.closed = new ClosedEpochs(requests, cql, epochs);
         this.walk = walk;
         this.entityReader = entityReader;
+        this.shared = new SharedChunks(entityReader, requests.host().clocks());
     }
 
     /** Returns the cursor from which the feed delivers everything that is acknowledged from now on. */
@@ -241,8 +243,17 @@ public final class Feed {
                     parts,
                     marks.size() < ClosedEpochs.PAGE
                             ? nextSlice(page)
-                            : at.behind(marks.get(marks.size() - 1).entity()));
+                            : afterMarks(page, marks.get(marks.size() - 1).entity()));
         });
+    }
+
+    /** Announcements are sorted by their bytes, so the other types can be skipped. Java sorts a text in the same way against ASCII. */
+    private static FeedCursor afterMarks(Page page, String last) {
+        var prefix = page.prefix;
+        if (last.startsWith(prefix) || !prefix.chars().allMatch(c -> c < 0x80)) return page.at.behind(last);
+        if (last.compareTo(prefix) > 0) return nextSlice(page);
+        var before = prefix.substring(0, prefix.length() - 1);
+        return page.at.behind(last.compareTo(before) < 0 ? before : last);
     }
 
     private static FeedCursor nextSlice(Page page) {
@@ -261,10 +272,12 @@ public final class Feed {
         }
         var together = new ArrayList<Part>();
         while (!parts.isEmpty()
-                && together.size() < Math.max(PARALLEL, Math.min(PARALLEL_MAX, page.max / EVENTS_A_READ)))
+                && together.size() < Math.min(page.room(), page.at.walks() ? PARALLEL_HISTORIES : PARALLEL_CHANGES))
             together.add(parts.remove());
+        // Only workers read some slices of one type. Copies, streams and FeedEnd need reads of their own.
+        var shares = !page.at.walks() && !page.prefix.isEmpty() && !page.slices.equals(Slices.ALL);
         var chunks = together.stream()
-                .map(part -> entityReader.readChunk(part, page.room()))
+                .map(part -> shares ? shared.read(part, page.room()) : entityReader.readChunk(part, page.room()))
                 .toList();
         return CompletableFuture.allOf(chunks.toArray(CompletableFuture[]::new)).thenCompose(done -> {
             for (var n = 0; n < chunks.size() && !page.isFull(); n++)

@@ -3,9 +3,16 @@ package dev.parvi.persistence.cassandra.simulation;
 import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import dev.parvi.persistence.EventLog;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +67,30 @@ final class RingCostsTest {
         get(simulated.open().feedEnd());
 
         assertThat(simulated.loop.now() - begun).isLessThan(2_000);
+    }
+
+    @Test
+    void a_reader_skips_the_announcements_of_other_types_and_none_of_its_own() {
+        var store = simulated.stores.open(ring, new RingClient(simulated.loop));
+        var reader = simulated.open();
+        var cursor = get(reader.recentCursor());
+        var names = Stream.of("a/", "b-b/", "b/", "c/")
+                .flatMap(prefix -> IntStream.range(0, 100_000)
+                        .mapToObj(n -> prefix + n)
+                        .filter(name -> EventStore.Slices.of(name) == 0)
+                        .limit(prefix.startsWith("b") ? 120 : 600));
+        var event = List.of(new EventStore.Record(ByteString.EMPTY, ""));
+        simulated
+                .loop
+                .await(CompletableFuture.allOf(names.map(name -> store.append(new EventLog.Append(name, 0, "w", event)))
+                        .toArray(CompletableFuture<?>[]::new)))
+                .join();
+        get(reader.awaitFeed());
+        ring.countsByKind().clear();
+
+        assertThat(get(reader.feed(EventStore.Slices.ALL, "b/", cursor, 500)).events())
+                .hasSize(120);
+        assertThat(count("entity >= ?")).isEqualTo(4);
     }
 
     private long count(String text) {

@@ -1,0 +1,54 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.entity.util.BoundedMaps;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lets the workers of a node share the reads that follow a hint. The hinted event was acknowledged before any of these reads began, so their results do
+ * not depend on the time. Thread-safe.
+ */
+public final class HintedReads {
+    private static final int EVENTS_MAX = 100;
+    private static final int RESULTS_MAX = 1_024;
+
+    /** Larger events are shared only while they are being read. */
+    private static final int KEPT_BYTES_MAX = 4 << 10;
+
+    private final DeliveryStore store;
+    private final Map<Start, CompletableFuture<Long>> starts = BoundedMaps.lastAdded(RESULTS_MAX);
+    private final Map<Events, CompletableFuture<List<Logs.Entry>>> events = BoundedMaps.lastAdded(RESULTS_MAX);
+
+    private record Start(String entity, String cursor, long hinted) {}
+
+    private record Events(String entity, long first, long hinted) {}
+
+    public HintedReads(DeliveryStore store) {
+        this.store = store;
+    }
+
+    /** See {@link DeliveryStore#nextInFeed}. */
+    public synchronized CompletableFuture<Long> nextInFeed(String entity, String cursor, long hinted) {
+        return starts.computeIfAbsent(new Start(entity, cursor, hinted), key -> store.nextInFeed(entity, cursor));
+    }
+
+    /** Returns the first events of this range. */
+    public synchronized CompletableFuture<List<Logs.Entry>> events(String entity, long first, long hinted) {
+        var key = new Events(entity, first, hinted);
+        return events.computeIfAbsent(key, absent -> store.read(entity, first, hinted, EVENTS_MAX))
+                .whenComplete((found, failure) -> {
+                    if (failure != null
+                            || found.stream()
+                                            .mapToLong(entry -> entry.event().getSerializedSize())
+                                            .sum()
+                                    > KEPT_BYTES_MAX) forget(key);
+                });
+    }
+
+    private synchronized void forget(Events key) {
+        events.remove(key);
+    }
+}

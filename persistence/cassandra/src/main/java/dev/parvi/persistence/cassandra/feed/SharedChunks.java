@@ -1,0 +1,54 @@
+package dev.parvi.persistence.cassandra.feed;
+
+import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
+import dev.parvi.persistence.cassandra.feed.EntityFeedReader.FeedChunk;
+import dev.parvi.persistence.cassandra.feed.EntityFeedReader.Part;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lets the workers of a node share the events that a closed epoch announces. Each gets what it would have read a moment earlier, and an append that
+ * has landed since is announced again. Thread-safe.
+ */
+final class SharedChunks {
+    private static final Duration SHARED_FOR = Duration.ofSeconds(2);
+    private static final int CHUNKS_MAX = 4_096;
+
+    /** A larger chunk is shared only while it is being read. */
+    private static final int KEPT_BYTES_MAX = 4 << 10;
+
+    private final EntityFeedReader reader;
+    private final Clocks clocks;
+    private final Map<Part, Read> reads = BoundedMaps.lastAdded(CHUNKS_MAX);
+
+    private record Read(Moment begun, CompletableFuture<FeedChunk> chunk) {}
+
+    SharedChunks(EntityFeedReader reader, Clocks clocks) {
+        this.reader = reader;
+        this.clocks = clocks;
+    }
+
+    /** The result may have more events than the maximum. */
+    synchronized CompletableFuture<FeedChunk> read(Part part, int max) {
+        var now = clocks.now();
+        var known = reads.get(part);
+        if (known != null && known.begun.isWithin(SHARED_FOR, now))
+            return known.chunk.thenCompose(chunk -> chunk.isWhole() ? known.chunk : reader.readChunk(part, max));
+        var read = new Read(now, reader.readChunk(part, max));
+        reads.put(part, read);
+        return read.chunk.whenComplete((chunk, failure) -> {
+            if (failure != null
+                    || chunk.events().stream()
+                                    .mapToLong(event -> event.record().size())
+                                    .sum()
+                            > KEPT_BYTES_MAX) forget(part);
+        });
+    }
+
+    private synchronized void forget(Part part) {
+        reads.remove(part);
+    }
+}
