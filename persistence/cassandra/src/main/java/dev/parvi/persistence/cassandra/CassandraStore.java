@@ -121,7 +121,7 @@ final class CassandraStore implements EventStore {
         var epochs = new Epochs(requests, feedCql, settings.feedEpochsKept());
         var watermarks = new Watermarks(requests, watermarkCql);
         this.watermark = new OwnWatermark(requests, watermarkCql, epochs, watermarks, fences.self());
-        host.every("store-epochs", Epochs.REFRESH, () -> epochs.read().thenCompose(watermark::advance));
+        host.every("store-epochs", Epochs.REFRESH, () -> epochs.refresh().thenCompose(watermark::advance));
         var announcements = new Announcements(requests, feedCql, epochs, watermark);
         var earlierAppends = new EarlierAppends(requests, cql, feedCql, epochs);
         var lateAppends = new LateAppends(requests, feedCql, epochs, watermarks, partitions, earlierAppends);

@@ -63,8 +63,17 @@ public final class Epochs {
 
     /** Returns the last result if the clocks show that it is at most one increment behind. They may have stopped, so no guarantee may depend on it. */
     public CompletableFuture<Seen> recent() {
+        return within(RECENT);
+    }
+
+    /** Makes the regular read, unless the last result stays recent until the next one. */
+    public CompletableFuture<Seen> refresh() {
+        return within(RECENT.minus(REFRESH));
+    }
+
+    private CompletableFuture<Seen> within(Duration age) {
         var known = seen;
-        return known != null && known.begun.isWithin(RECENT, clocks.now())
+        return known != null && known.begun.isWithin(age, clocks.now())
                 ? CompletableFuture.completedFuture(known)
                 : read();
     }
