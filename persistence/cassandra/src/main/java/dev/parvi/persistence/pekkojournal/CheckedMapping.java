@@ -181,6 +181,6 @@ public record CheckedMapping(
     static String withCause(Throwable failure) {
         var root = failure;
         while (root.getCause() != null) root = root.getCause();
-        return failure.toString().contains(root.toString()) ? failure.toString() : failure + ", caused by " + root;
+        return failure.getCause() == null ? failure.toString() : failure + ", caused by " + root;
     }
 }

@@ -14,13 +14,13 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the latest snapshot of each persistence id with the state that its entity has after the same events. Writes nothing. */
 public final class JournalComparison {
@@ -175,7 +175,7 @@ public final class JournalComparison {
         private final Target target;
         private final JournalHistory history;
         private final ImportedState state;
-        private Optional<JournalSnapshot> snapshot;
+        private @Nullable JournalSnapshot snapshot;
         private Message atSnapshot;
         private long later;
         private boolean isFromSnapshot;
@@ -188,31 +188,29 @@ public final class JournalComparison {
             // A snapshot before deleted events may describe a state that the entity never has.
             this.snapshot = history.snapshots()
                     .newestUpTo(history.persistenceId(), numberMax)
-                    .filter(found -> found.sequenceNr() >= history.missingTo());
+                    .filter(found -> found.sequenceNr() >= history.missingTo())
+                    .orElse(null);
         }
 
         void add(JournalRecord record) {
             state.apply(record);
             events.increment();
-            if (snapshot.isPresent()
-                    && record.getOrigin().getSequenceNr() <= snapshot.get().sequenceNr()) {
+            if (snapshot != null && record.getOrigin().getSequenceNr() <= snapshot.sequenceNr()) {
                 atSnapshot = state.state();
                 isFromSnapshot = record.getOrigin().getIsSnapshot()
-                        && record.getOrigin().getSequenceNr() == snapshot.get().sequenceNr();
-            } else if (record.getOrigin().getIsSnapshot()) snapshot = Optional.empty();
+                        && record.getOrigin().getSequenceNr() == snapshot.sequenceNr();
+            } else if (record.getOrigin().getIsSnapshot()) snapshot = null;
             else later++;
         }
 
         Judged judge() {
-            if (snapshot.isEmpty())
+            if (snapshot == null)
                 return new Judged(Verdict.NOT_COMPARED, "there is no snapshot for " + target.persistenceId());
-            var place = CheckedMapping.placeOf(snapshot.get());
-            var agrees = mapping.agrees(target, snapshot.get(), atSnapshot);
+            var place = CheckedMapping.placeOf(snapshot);
+            var agrees = mapping.agrees(target, snapshot, atSnapshot);
             if (agrees.isEmpty())
                 return new Judged(Verdict.NOT_COMPARED, "the mapping has no method agrees for " + place);
-            if (agrees.get()
-                    && isFromSnapshot
-                    && history.hasEventsAfter(snapshot.get().sequenceNr()))
+            if (agrees.get() && isFromSnapshot && history.hasEventsAfter(snapshot.sequenceNr()))
                 return new Judged(
                         Verdict.NOT_COMPARED,
                         target.persistenceId() + " has its state from " + place

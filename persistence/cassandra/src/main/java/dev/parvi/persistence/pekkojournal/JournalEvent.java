@@ -2,7 +2,6 @@ package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -28,7 +27,7 @@ public record JournalEvent(
         String adapterManifest,
         ByteString payload,
         Set<String> tags,
-        Optional<Metadata> metadata) {
+        Metadata metadata) {
     private static final long TICKS_A_MILLISECOND = 10_000;
     /** Time-based UUIDs count from the start of the Gregorian calendar. */
     private static final long TICKS_AT_EPOCH = 0x01B21DD213814000L;
@@ -53,11 +52,14 @@ public record JournalEvent(
                 adapterManifest,
                 payload,
                 Set.of(),
-                Optional.empty());
+                Metadata.NONE);
     }
 
     /** The serialized metadata of an event or a snapshot. */
-    public record Metadata(int serializerId, String manifest, ByteString payload) {}
+    public record Metadata(int serializerId, String manifest, ByteString payload) {
+        /** Stands for a row without metadata. */
+        public static final Metadata NONE = new Metadata(0, "", ByteString.EMPTY);
+    }
 
     /** Returns the time of the write by the writer's clock, in milliseconds. */
     public Instant time() {

@@ -2,7 +2,6 @@ package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
-import java.util.Optional;
 
 /**
  * One row of the plugin's snapshot store.
@@ -19,4 +18,4 @@ public record JournalSnapshot(
         int serializerId,
         String manifest,
         ByteString payload,
-        Optional<JournalEvent.Metadata> metadata) {}
+        JournalEvent.Metadata metadata) {}

@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import dev.parvi.persistence.UnusableStore;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -164,13 +163,13 @@ final class JournalTables {
                 text(row, "event_manifest"),
                 withPayload ? bytes(row.getByteBuffer("event")) : ByteString.EMPTY,
                 withPayload && has(row, "tags") ? Set.copyOf(row.getSet("tags", String.class)) : Set.of(),
-                withPayload ? metadata(row) : Optional.empty());
+                withPayload ? metadata(row) : JournalEvent.Metadata.NONE);
     }
 
-    static Optional<JournalEvent.Metadata> metadata(Row row) {
-        if (!has(row, "meta")) return Optional.empty();
-        return Optional.of(new JournalEvent.Metadata(
-                row.getInt("meta_ser_id"), text(row, "meta_ser_manifest"), bytes(row.getByteBuffer("meta"))));
+    static JournalEvent.Metadata metadata(Row row) {
+        if (!has(row, "meta")) return JournalEvent.Metadata.NONE;
+        return new JournalEvent.Metadata(
+                row.getInt("meta_ser_id"), text(row, "meta_ser_manifest"), bytes(row.getByteBuffer("meta")));
     }
 
     private static boolean has(Row row, String column) {

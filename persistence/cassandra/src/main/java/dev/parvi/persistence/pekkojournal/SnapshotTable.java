@@ -10,13 +10,14 @@ import dev.parvi.persistence.UnusableStore;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the snapshot store of the plugin. If the table is not found, there are no snapshots. */
 final class SnapshotTable {
     private final CqlSession session;
-    private final Optional<String> name;
-    private final Optional<PreparedStatement> oldest;
-    private final Optional<PreparedStatement> newest;
+    private final @Nullable String name;
+    private final @Nullable PreparedStatement oldest;
+    private final @Nullable PreparedStatement newest;
 
     /** @param setting {@code keyspace.table}, or empty for the usual places */
     SnapshotTable(CqlSession session, KeyspaceMetadata journal, String setting) {
@@ -31,10 +32,10 @@ final class SnapshotTable {
             throw new UnusableStore("parvi.pekko-journal.snapshot-table is " + setting
                     + ", which is no table of snapshots that this user may read");
         // Of two tables, the application uses only one.
-        this.name = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
-        var select = name.map(table -> "SELECT * FROM " + table + " WHERE persistence_id = ? AND sequence_nr ");
-        this.oldest = select.map(start -> session.prepare(start + ">= ? ORDER BY sequence_nr ASC LIMIT 1"));
-        this.newest = select.map(start -> session.prepare(start + "<= ? ORDER BY sequence_nr DESC LIMIT 1"));
+        this.name = found.size() == 1 ? found.get(0) : null;
+        var select = "SELECT * FROM " + name + " WHERE persistence_id = ? AND sequence_nr ";
+        this.oldest = name == null ? null : session.prepare(select + ">= ? ORDER BY sequence_nr ASC LIMIT 1");
+        this.newest = name == null ? null : session.prepare(select + "<= ? ORDER BY sequence_nr DESC LIMIT 1");
     }
 
     private static boolean isReadable(CqlSession session, String table) {
@@ -47,7 +48,7 @@ final class SnapshotTable {
     }
 
     Optional<String> name() {
-        return name;
+        return Optional.ofNullable(name);
     }
 
     Optional<JournalSnapshot> oldestFrom(String persistenceId, long sequenceNr) {
@@ -59,8 +60,8 @@ final class SnapshotTable {
     }
 
     private Optional<JournalSnapshot> find(
-            Optional<PreparedStatement> statement, String persistenceId, long sequenceNr) {
-        return statement
+            @Nullable PreparedStatement statement, String persistenceId, long sequenceNr) {
+        return Optional.ofNullable(statement)
                 .map(select -> session.execute(
                                 select.bind(persistenceId, sequenceNr).setIdempotent(true))
                         .one())

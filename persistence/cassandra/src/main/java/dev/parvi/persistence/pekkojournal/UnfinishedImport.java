@@ -42,7 +42,7 @@ final class UnfinishedImport {
 
     void beforeAppend(JournalMapping.Target target) {
         var behind = behindByType.computeIfAbsent(
-                target.type(), type -> UnhandledEvents.consumerOf(new StoreAdapter(store), type));
+                target.type(), type -> LateConsumers.firstOf(new StoreAdapter(store), type));
         if (behind.isPresent())
             throw new NotImported(
                     target.persistenceId() + " gets no events until the consumer " + behind.get()

@@ -165,7 +165,7 @@ final class PassesIT {
 
         pass(new OwnIds(), Pass.LAST);
         assertRefused("has another event at revision 2");
-        assertThat(seen.get(1).metadata()).contains(new JournalEvent.Metadata(20, "", ByteString.copyFromUtf8("a")));
+        assertThat(seen.get(1).metadata()).isEqualTo(new JournalEvent.Metadata(20, "", ByteString.copyFromUtf8("a")));
         pass(new OwnIds(), Pass.LAST_WITH_REFUSALS);
         assertThat(isOpen()).isTrue();
     }

@@ -10,12 +10,12 @@ import dev.parvi.protobuf.ConsumerPosition;
 import java.util.Optional;
 
 /** Finds consumers that have not handled all events from nodes. The end of a further import would lie behind these events, and skip them. */
-final class UnhandledEvents {
+final class LateConsumers {
     private static final int PAGE = 500;
 
-    private UnhandledEvents() {}
+    private LateConsumers() {}
 
-    static Optional<String> consumerOf(DeliveryStore store, String type) {
+    static Optional<String> firstOf(DeliveryStore store, String type) {
         var consumers = StoreRetries.get(() -> store.consumersOf(type));
         var end = StoreRetries.get(() -> ImportMarks.endOfLast(store, type));
         // An unfinished import has made this check before its first event.
