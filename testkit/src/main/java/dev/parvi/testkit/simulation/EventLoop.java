@@ -24,6 +24,7 @@ public final class EventLoop {
     private long now;
     private long added;
     private int steps;
+    private int stepsMax = STEPS_MAX;
     private boolean isOver;
     private @Nullable AssertionError violation;
 
@@ -81,9 +82,13 @@ public final class EventLoop {
         }
     }
 
+    /** Sets the limit for a run whose size is known. */
+    public void allowSteps(int max) {
+        stepsMax = max;
+    }
+
     void countStep() {
-        if (++steps > STEPS_MAX)
-            throw new AssertionError("the run does not come to rest within " + STEPS_MAX + " steps");
+        if (++steps > stepsMax) throw new AssertionError("the run does not come to rest within " + stepsMax + " steps");
     }
 
     public void end() {

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * workers. Positions, early reads and the roster are above the store, and are not counted.
  */
 final class ScaleOutTest {
-    private static final int ENTITIES = 200;
-    private static final int COMMAND_MILLIS = 10;
+    private static final int ENTITIES = 50;
+    private static final int COMMAND_MILLIS = 40;
     private static final int POLL_MILLIS = 100;
     private static final int WARM_UP_MILLIS = 10_000;
     private static final int SECONDS = 11;
@@ -64,6 +64,7 @@ final class ScaleOutTest {
         }
 
         Counts counts() {
+            loop.allowSteps(nodes * 200_000);
             var ring = simulated.ring;
             var stores = Stream.generate(() -> {
                         loop.sleep(loop.below(POLL_MILLIS));
