@@ -20,14 +20,18 @@ import org.junit.jupiter.api.Test;
 class InternalsTest {
     private static final Map<String, String> USE_PEKKO = Map.ofEntries(
             entry("BadHead", "reads the status of the header parser's exception"),
-            entry("Departures", "publishes a quarantine, so that the leader does not wait for the failure detector"),
+            entry("ClusterEntry", "gives Cluster Bootstrap the node's contact point"),
+            entry("DrainingAllocationStrategy", "passes the actor system on to Pekko's own strategy"),
             entry("Http2Heads", "decodes the headers of HTTP/2, so that a bad head fails only its request"),
             entry("Http2Layer", "assembles the stages of HTTP/2 around Http2Heads"),
             entry("JournalPlugin", "answers the journal's protocol itself, to avoid the circuit breaker"),
             entry("JournalWriter", "measures journals without a persistent actor"),
             entry("ListedMembers", "recognises a remote actor by its class"),
             entry("LiveEntity", "reads the length of an entity's mailbox"),
-            entry("NodeAnnouncements", "sends two private messages to the shard coordinators"));
+            entry("NodeAnnouncements", "sends two private messages to the shard coordinators"),
+            entry(
+                    "PekkoShortcuts",
+                    "changes the waiting times of the leader, the resolver and the shard coordinators"));
 
     private static final Map<String, String> USE_THE_DRIVER = Map.ofEntries(
             entry("CassandraConnection", "loads the driver's settings, and names its policies"),
@@ -63,6 +67,7 @@ class InternalsTest {
 
     private static final Pattern PEKKO = Pattern.compile("org\\.apache\\.pekko\\.[\\w.]*\\b(impl|internal|shaded"
             + "|JournalProtocol|SnapshotProtocol|ActorRefWithCell|ActorCell|RemoteActorRef|QuarantinedEvent)\\b"
+            + "|\"/system/|\\bActorSystemDependentAllocationStrategy\\b|\\bsetSelfContactPoint\\("
             + "|(?s:import org\\.apache\\.pekko\\..*(Class\\.forName\\(|setAccessible\\(|\"MODULE\\$\"))");
     private static final Pattern DRIVER = Pattern.compile("com\\.datastax\\.[\\w.]*\\binternal\\b");
 

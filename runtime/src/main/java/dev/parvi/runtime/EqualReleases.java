@@ -1,11 +1,11 @@
 package dev.parvi.runtime;
 
+import dev.parvi.sharding.allocation.Seniority;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 
 /** Lets one node do work for which all nodes must declare the same. They announce what they declare as a cluster role with a prefix. */
 record EqualReleases(Cluster cluster, String prefix) {
@@ -16,7 +16,7 @@ record EqualReleases(Cluster cluster, String prefix) {
 
     /** Two nodes may be chosen during a partition. */
     boolean isChosen() {
-        return areEqual() && isLeader();
+        return areEqual() && isOldest();
     }
 
     boolean areEqual() {
@@ -25,10 +25,8 @@ record EqualReleases(Cluster cluster, String prefix) {
         return true;
     }
 
-    /** A node that leaves soon loses its access to the store. */
-    boolean isLeader() {
-        return cluster.selfAddress().equals(cluster.state().getLeader())
-                && cluster.selfMember().status() == MemberStatus.up();
+    boolean isOldest() {
+        return Seniority.choosesSelf(cluster);
     }
 
     private Set<String> declared(Member member) {

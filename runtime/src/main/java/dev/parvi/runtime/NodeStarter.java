@@ -283,7 +283,6 @@ final class NodeStarter {
             checkAgain(node.store(), code, role);
         });
         tasks.whenAdmitted("newcomer-check-start", () -> NewcomerCheck.start(system, node.inStore()));
-        tasks.whenUp("failure-detector-start", tasks::watchOtherMachines);
         tasks.whenUp("member-log-start", () -> MemberLog.start(system));
         tasks.whenAdmitted("warm-up-start", readiness::warmUp);
         tasks.whenAdmitted("readiness-start", () -> up.complete(null));
@@ -294,7 +293,7 @@ final class NodeStarter {
         });
         tasks.backUp(shutdown);
         tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
-        tasks.watchThisMachine();
+        tasks.watchOtherNodes();
         tasks.updateMetrics(readiness, positions, processes);
         entry.join(node.contactPoint(), FormationSettings.seedNodes(config));
         if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));

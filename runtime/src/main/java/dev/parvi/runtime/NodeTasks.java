@@ -21,10 +21,9 @@ import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.runtime.watch.FailureWatch;
 import dev.parvi.runtime.watch.LocalNodes;
-import dev.parvi.runtime.watch.ProcessCrashDetector;
 import dev.parvi.runtime.watch.StaleLockBreaker;
-import dev.parvi.runtime.watch.TcpFailureDetector;
 import dev.parvi.sharding.ListedMembers;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.PeriodicTask;
@@ -97,14 +96,10 @@ final class NodeTasks {
                 () -> termination.thenRun(PeriodicTask.inBackground("first-positions", attempt)::close));
     }
 
-    void watchOtherMachines() {
-        termination.thenRun(
-                TcpFailureDetector.start(node.system(), node.settings().outboundHost())::close);
-    }
-
-    void watchThisMachine() {
+    void watchOtherNodes() {
         var system = node.system();
-        termination.thenRun(ProcessCrashDetector.start(() -> LocalNodes.takeCrashed(directory), system)::close);
+        termination.thenRun(FailureWatch.start(
+                system, node.settings().outboundHost(), () -> LocalNodes.takeCrashed(directory))::close);
         Supplier<Duration> stalled = () -> node.store().stats().stalled();
         termination.thenRun(StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), system)::close);
     }

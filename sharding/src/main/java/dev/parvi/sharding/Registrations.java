@@ -1,5 +1,6 @@
 package dev.parvi.sharding;
 
+import dev.parvi.sharding.allocation.Seniority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,14 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.StreamSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 
@@ -22,16 +22,39 @@ import org.apache.pekko.pattern.Patterns;
 final class Registrations {
     private final ActorSystem system;
     private final Map<String, ActorRef> regions;
+    private final AtomicLong checks = new AtomicLong();
+
+    /** The members with which all types were last confirmed; empty after a failed check. */
+    private volatile List<Member> confirmedWith = List.of();
 
     Registrations(ActorSystem system, Map<String, ActorRef> regions) {
         this.system = system;
         this.regions = new TreeMap<>(regions);
     }
 
-    /** Completes with the types whose coordinator does not confirm in time that it has registered this node. */
+    /**
+     * Completes with the types whose coordinator does not confirm in time that it has registered this node. While all have done so and the
+     * members stay the same, the types take turns, because all requests of all nodes go to the oldest node.
+     */
     CompletableFuture<List<String>> missing(Duration timeout) {
+        var members = Seniority.order(Cluster.get(system)).toList();
+        var types = List.copyOf(regions.entrySet());
+        var isSettled = !members.isEmpty() && !types.isEmpty() && members.equals(confirmedWith);
+        return missing(
+                        isSettled ? List.of(types.get(Math.floorMod(checks.incrementAndGet(), types.size()))) : types,
+                        timeout)
+                .thenApplyAsync(
+                        missing -> {
+                            if (!missing.isEmpty()) confirmedWith = List.of();
+                            else if (!isSettled) confirmedWith = members;
+                            return missing;
+                        },
+                        system.dispatcher());
+    }
+
+    private CompletableFuture<List<String>> missing(List<Map.Entry<String, ActorRef>> asked, Duration timeout) {
         var missing = CompletableFuture.<List<String>>completedFuture(List.of());
-        for (var type : regions.entrySet())
+        for (var type : asked)
             missing = missing.thenCombineAsync(
                     isRegistered(type.getValue(), timeout),
                     (types, isRegistered) -> isRegistered ? types : with(types, type.getKey()),
@@ -54,11 +77,7 @@ final class Registrations {
 
     /** A type that a rolling update adds has no coordinator until the oldest node is replaced. The update waits for ready nodes to get there. */
     private CompletionStage<Boolean> isNewType(ActorRef region, Duration timeout) {
-        var oldest = StreamSupport.stream(
-                        Cluster.get(system).state().getMembers().spliterator(), false)
-                .filter(member -> member.status().equals(MemberStatus.up()))
-                .min(Member.ageOrdering())
-                .orElseThrow();
+        var oldest = Seniority.order(Cluster.get(system)).findFirst().orElseThrow();
         var there = system.actorSelection(oldest.address() + region.path().toStringWithoutAddress());
         return Patterns.ask(there, new Identify(""), timeout)
                 .thenApplyAsync(reply -> ((ActorIdentity) reply).getActorRef().isEmpty(), system.dispatcher());

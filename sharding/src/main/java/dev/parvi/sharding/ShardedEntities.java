@@ -63,12 +63,14 @@ public final class ShardedEntities implements EntityClient {
     private final NodeEntities node;
     private final Map<String, ActorRef> regions;
     private final CommandRoutes routes;
+    private final Registrations registrations;
 
     private ShardedEntities(ActorSystem system, NodeEntities node, Map<String, ActorRef> regions, Deadlines attempts) {
         this.system = system;
         this.settings = node.settings();
         this.node = node;
         this.regions = regions;
+        this.registrations = new Registrations(system, regions);
         this.routes = new CommandRoutes(system, node, regions, attempts);
     }
 
@@ -197,7 +199,7 @@ public final class ShardedEntities implements EntityClient {
 
     /** Completes with the types for which this node cannot find shards. The time limit applies to each of two requests. */
     public CompletableFuture<List<String>> unroutedTypes(Duration timeout) {
-        return new Registrations(system, regions).missing(timeout);
+        return registrations.missing(timeout);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.parvi.metrics.BackupMetrics;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.sharding.allocation.Seniority;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.TaskFailure;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,11 +121,7 @@ public final class NodeBackup implements AutoCloseable {
 
     /** Also records the answer for {@link #age}. */
     private boolean isChosen(Cluster cluster) {
-        var self = cluster.selfMember();
-        var isOldest = self.status().equals(MemberStatus.up());
-        for (var member : cluster.state().getMembers())
-            if (member.hasRole(ROLE) && member.status().equals(MemberStatus.up()) && member.isOlderThan(self))
-                isOldest = false;
+        var isOldest = Seniority.choosesSelf(cluster, member -> member.hasRole(ROLE));
         if (!isOldest) {
             chosenAt = null;
             lastCut = null;

@@ -7,12 +7,11 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.ConsumersView;
+import dev.parvi.sharding.allocation.Seniority;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.MemberStatus;
 
 /**
  * Periodically updates the metrics for the lag of consumers and the age of processes, on the oldest member. The lag comes from the store, so it also grows if a consumer
@@ -40,7 +39,7 @@ public final class ConsumerLag {
     }
 
     private void update(LongSupplier clockMillis) {
-        var isOldest = isOldest();
+        var isOldest = Seniority.choosesSelf(cluster);
         var mark = isOldest ? consumers.changeMark() : "";
         var isKnown = !mark.isEmpty() && mark.equals(markWithoutLag);
         var hasLag = false;
@@ -51,7 +50,7 @@ public final class ConsumerLag {
         }
         markWithoutLag = hasLag ? "" : mark;
         for (var type : processes.types())
-            if (isOldest && cluster.selfMember().status().equals(MemberStatus.up())) showAge(type, clockMillis);
+            if (isOldest) showAge(type, clockMillis);
             else ConsumerMetrics.hideAge(type);
     }
 
@@ -69,19 +68,12 @@ public final class ConsumerLag {
         }
     }
 
-    /** The time must be read after the view, because a later event in it would have a negative lag. */
-    /** Returns whether an event waits. */
+    /** Returns whether an event waits. The time must be read after the view, because a later event in it would have a negative lag. */
     private static boolean show(ConsumersView view, long nowMillis) {
         var consumer = view.getConsumers(0);
         ConsumerMetrics.showLag(
                 consumer.getName(),
                 consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
         return consumer.hasWaitingSince();
-    }
-
-    private boolean isOldest() {
-        var self = cluster.selfMember();
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .noneMatch(member -> member.isOlderThan(self));
     }
 }

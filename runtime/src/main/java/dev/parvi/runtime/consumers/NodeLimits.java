@@ -4,6 +4,7 @@ import dev.parvi.core.limits.Limits;
 import dev.parvi.core.limits.LimitsHost;
 import dev.parvi.metrics.LimitMetrics;
 import dev.parvi.protobuf.LimitMessage;
+import dev.parvi.sharding.allocation.Seniority;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 
 /** Connects the limits of this node to its cluster, its clocks and its metrics. It outlives the workers, because a node that stops may still coordinate. */
 public final class NodeLimits implements LimitsHost, AutoCloseable {
@@ -50,14 +50,10 @@ public final class NodeLimits implements LimitsHost, AutoCloseable {
     }
 
     private synchronized void check() {
-        var members = StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .sorted(Member.ageOrdering())
-                .toList();
-        var serving = members.stream()
-                .filter(member -> member.status().equals(MemberStatus.up()))
+        var serving = Seniority.order(cluster)
                 .map(member -> member.uniqueAddress().longUid())
                 .toList();
-        addresses = members.stream()
+        addresses = StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
                 .collect(Collectors.toMap(member -> member.uniqueAddress().longUid(), Member::address));
         limits.onMembers(serving, addresses.keySet());
         for (var limit : limits.view().getLimitsList()) {

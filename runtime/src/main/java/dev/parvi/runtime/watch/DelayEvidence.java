@@ -13,7 +13,7 @@ import java.util.Set;
  * runs only while a majority of the nodes agrees, and none of these is late itself. One slow link, a slow observer, or a cluster that is busy as a
  * whole therefore removes no node.
  *
- * <p>Times are in {@link System#nanoTime()}. Thread-safe.
+ * <p>Times are in {@link System#nanoTime()}.
  *
  * @param <N> the type that identifies a node
  */
@@ -39,7 +39,7 @@ final class DelayEvidence<N> {
         this.toleranceNanos = tolerance.toNanos();
     }
 
-    synchronized void onAnswer(N node, long requested, long now) {
+    void onAnswer(N node, long requested, long now) {
         var peer = peers.get(node);
         if (peer == null || requested - peer.requested < 0) return;
         peer.requested = requested;
@@ -48,7 +48,7 @@ final class DelayEvidence<N> {
     }
 
     /** @param late the nodes that are late for the observer */
-    synchronized void onReport(N observer, Set<N> late, long now) {
+    void onReport(N observer, Set<N> late, long now) {
         var peer = peers.get(observer);
         if (peer == null) return;
         alertNanos = pauseNanos;
@@ -61,7 +61,7 @@ final class DelayEvidence<N> {
      *
      * @param others all nodes except this one, in the order of a ring that begins after it
      */
-    synchronized List<N> toAsk(List<N> others, Verdict<N> verdict, long now) {
+    List<N> toAsk(List<N> others, Verdict<N> verdict, long now) {
         if (verdict.isAlert) alertNanos = pauseNanos;
         var count = alertNanos > 0 ? others.size() : Math.min(others.size(), NEIGHBOURS);
         alertNanos -= ROUND.toNanos();
@@ -72,7 +72,7 @@ final class DelayEvidence<N> {
     }
 
     /** Returns a number that changes with each new answer of the node. */
-    synchronized long lastAnswer(N node) {
+    long lastAnswer(N node) {
         var peer = peers.get(node);
         return peer == null ? 0 : peer.requested;
     }
@@ -81,7 +81,7 @@ final class DelayEvidence<N> {
      * @param others all nodes except this one
      * @param unreachable those whose heartbeats are missing
      */
-    synchronized Verdict<N> evaluate(Set<N> others, Set<N> unreachable, long now) {
+    Verdict<N> evaluate(Set<N> others, Set<N> unreachable, long now) {
         peers.keySet().retainAll(others);
         others.forEach(node -> peers.computeIfAbsent(node, added -> new Peer(now)));
         var isAlert = !unreachable.isEmpty() || peers.values().stream().anyMatch(peer -> peer.isOverdue(now));

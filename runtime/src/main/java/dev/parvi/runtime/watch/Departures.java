@@ -2,44 +2,77 @@ package dev.parvi.runtime.watch;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.remote.UniqueAddress;
-import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Removes lost nodes from the cluster. */
+/** Shows the members of the cluster to the {@link FailureDetector}, by their unique numbers, and removes the lost ones. */
 final class Departures {
     private static final Collection<MemberStatus> LISTENING =
             List.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up(), MemberStatus.leaving());
 
-    private Departures() {}
+    private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
 
-    /** Returns the other members that are expected to answer, in the order of their addresses. */
-    static List<Member> candidates(Cluster cluster) {
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .filter(member -> LISTENING.contains(member.status()))
-                .filter(member -> !member.uniqueAddress().equals(cluster.selfUniqueAddress()))
-                .sorted(Member.ordering()::compare)
-                .toList();
+    private final ActorSystem system;
+    private final Cluster cluster;
+
+    Departures(ActorSystem system) {
+        this.system = system;
+        this.cluster = Cluster.get(system);
     }
 
-    /** A quarantine proves that a node is unreachable, so the leader need not wait for the failure detector. */
-    static void declare(Member member, ActorSystem system) {
-        var unique = member.uniqueAddress();
-        Cluster.get(system).down(unique.address());
-        system.eventStream().publish(new QuarantinedEvent(new UniqueAddress(unique.address(), unique.longUid())));
+    boolean isSelfKnown() {
+        return member(cluster.selfUniqueAddress().longUid()).isPresent();
     }
 
-    /** Returns the {@link #candidates} in the order of their addresses, beginning after this node. */
-    static List<Member> ring(Cluster cluster) {
-        var others = candidates(cluster);
+    Optional<Member> member(long node) {
+        return members().filter(member -> numberOf(member) == node).findFirst();
+    }
+
+    FailureDetector.Peers<Long> peers() {
         var self = cluster.selfMember();
-        var behind = others.stream().filter(other -> Member.ordering().compare(other, self) > 0);
-        var before = others.stream().filter(other -> Member.ordering().compare(other, self) < 0);
-        return Stream.concat(behind, before).toList();
+        var listening = members()
+                .filter(member -> LISTENING.contains(member.status()))
+                .sorted(Member.ordering())
+                .toList();
+        var behind = listening.stream().filter(other -> Member.ordering().compare(other, self) > 0);
+        var before = listening.stream().filter(other -> Member.ordering().compare(other, self) < 0);
+        return new FailureDetector.Peers<>(
+                Stream.concat(behind, before).map(Departures::numberOf).toList(),
+                cluster.state().getUnreachable().stream()
+                        .map(Departures::numberOf)
+                        .collect(Collectors.toSet()));
+    }
+
+    void declare(long node, FailureDetector.Loss loss) {
+        member(node).ifPresent(member -> {
+            LOG.warn("Node {} {}; its entities move", member.address(), describe(loss));
+            cluster.down(member.address());
+            PekkoShortcuts.markUnreachable(system, member);
+        });
+    }
+
+    private static String describe(FailureDetector.Loss loss) {
+        return switch (loss) {
+            case UNLOCKED -> "is gone";
+            case REFUSING -> "is gone: its port refuses connections";
+            case SILENT -> "is gone: its machine does not respond";
+            case LATE -> "is removed: it answers later than parvi.node.failure.acceptable-pause, or not at all";
+        };
+    }
+
+    private Stream<Member> members() {
+        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
+    }
+
+    private static long numberOf(Member member) {
+        return member.uniqueAddress().longUid();
     }
 }

@@ -13,6 +13,7 @@ import dev.parvi.protobuf.NodeView;
 import dev.parvi.protobuf.Shards;
 import dev.parvi.protobuf.Top;
 import dev.parvi.protobuf.TopAsk;
+import dev.parvi.sharding.allocation.Seniority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -188,10 +188,7 @@ public final class Explainer {
     }
 
     private static String oldest(Cluster cluster) {
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .min(Member.ageOrdering()::compare)
-                .map(Explainer::text)
-                .orElse("");
+        return Seniority.order(cluster).findFirst().map(Explainer::text).orElse("");
     }
 
     private static String text(Member member) {
