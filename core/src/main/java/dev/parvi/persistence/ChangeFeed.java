@@ -36,7 +36,10 @@ public interface ChangeFeed {
         return feedEnd();
     }
 
-    /** Returns a text that differs from an earlier one if any log has got events since. It is empty if the store cannot find that out cheaply at the moment. */
+    /**
+     * Returns a text that differs from an earlier one if any log has got events since. It is empty if the store cannot find that out cheaply at the
+     * moment. The events of a writer that was paused may change it ten seconds late.
+     */
     default CompletableFuture<String> changeMark() {
         return CompletableFuture.completedFuture("");
     }

@@ -25,6 +25,9 @@ public final class StoreReader implements AutoCloseable {
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
 
+    /** The histories that are read at once from Cassandra. The other stores have only a few connections. */
+    private static final int RING_READERS = 64;
+
     private final EventStore store;
     private final String prefix;
     private final Consumer<ExportBlock> out;
@@ -58,7 +61,7 @@ public final class StoreReader implements AutoCloseable {
             claim.renew();
         };
         this.claim = claim;
-        this.workers = new WorkerPool("parvi-copy", clock);
+        this.workers = new WorkerPool("parvi-copy", clock, store.listsByPrefix() ? WorkerPool.SIZE : RING_READERS);
         this.tally = new Tally(progress, Totals.of(from.getTotals()));
         this.clock = clock;
         this.checkpoint = from;

@@ -10,16 +10,16 @@ import java.util.function.Consumer;
 
 /** A small thread pool for work on many entities. */
 public final class WorkerPool implements AutoCloseable {
-    private static final int SIZE = 8;
+    static final int SIZE = 8;
 
     private final ExecutorService threads;
 
     public WorkerPool(String name) {
-        this(name, CopyHost.SYSTEM);
+        this(name, CopyHost.SYSTEM, SIZE);
     }
 
-    WorkerPool(String name, CopyHost host) {
-        threads = host.threads(name, SIZE);
+    WorkerPool(String name, CopyHost host, int size) {
+        threads = host.threads(name, size);
     }
 
     /** Runs the work for each element and returns when all are done. Throws the exception of the first failure. */

@@ -9,6 +9,8 @@ import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +37,19 @@ public final class Epochs {
     /** The store that has made the last increment gets this lead, so that the others rarely try the next one. */
     private static final Duration LEAD = LENGTH.dividedBy(4);
 
+    /** All nodes read one row, so a busy node leaves this time between the beginnings of its reads. */
+    private static final long BUSY_PERIOD_MILLIS = 5;
+
+    /** A node is busy if this many callers have arrived since it prepared its last read. A single client never waits. */
+    private static final int BUSY_CALLERS = 4;
+
     private final Requests requests;
     private final FeedCql cql;
     private final Clocks clocks;
     private final long kept;
     private final SingleFlight<Seen> reads;
+    private final AtomicInteger callers = new AtomicInteger();
+    private volatile long readNanos;
     private volatile @Nullable Seen seen;
     private long since;
     private long sinceNanos;
@@ -52,12 +62,13 @@ public final class Epochs {
         this.requests = requests;
         this.cql = cql;
         this.clocks = requests.host().clocks();
-        this.reads = new SingleFlight<>(this::readNow, requests.host().timer());
+        this.reads = new SingleFlight<>(this::readPaced, requests.host().timer());
         this.kept = kept;
     }
 
     /** Returns the result of a read that begins after this call. */
     public CompletableFuture<Seen> read() {
+        callers.incrementAndGet();
         return reads.ask();
     }
 
@@ -127,7 +138,16 @@ public final class Epochs {
         }
     }
 
+    private CompletableFuture<Seen> readPaced() {
+        var left = BUSY_PERIOD_MILLIS
+                - TimeUnit.NANOSECONDS.toMillis(requests.host().nanos() - readNanos);
+        return callers.getAndSet(0) >= BUSY_CALLERS && left > 0
+                ? requests.host().after(Math.min(left, BUSY_PERIOD_MILLIS)).thenCompose(paused -> readNow())
+                : readNow();
+    }
+
     private CompletableFuture<Seen> readNow() {
+        readNanos = requests.host().nanos();
         var begun = clocks.now();
         return requests.sendForAppends(cql.findEpoch()).thenApply(rows -> seen(rows, begun));
     }

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClosedEpochs {
     static final int PAGE = 100;
+
+    /** For copies. Such pages are not shared, because they would take much memory. */
+    static final int LARGE_PAGE = 2_048;
+
     private static final int PAGES_MAX = 1_024;
 
     /** One read returns this many announcements of each slice. Under light load, these are all of the epoch. */
@@ -50,12 +54,14 @@ final class ClosedEpochs {
     }
 
     /** Returns a page of the announcements from this entity on. The caller must have seen the epoch closed. */
-    CompletableFuture<List<Mark>> read(long epoch, int slice, String entity) {
+    CompletableFuture<List<Mark>> read(long epoch, int slice, String entity, int size) {
         return shared(slices, epoch, () -> firstMarks(epoch)).thenCompose(bySlice -> {
             var first = bySlice.getOrDefault(slice, List.of());
-            return first.isEmpty() || entity.isEmpty() && first.size() < FIRST_MARKS
-                    ? CompletableFuture.completedFuture(first)
-                    : shared(pages, new Start(epoch, slice, entity), () -> marks(epoch, slice, entity));
+            if (first.isEmpty() || entity.isEmpty() && first.size() < FIRST_MARKS)
+                return CompletableFuture.completedFuture(first);
+            return size == PAGE
+                    ? shared(pages, new Start(epoch, slice, entity), () -> marks(epoch, slice, entity, size))
+                    : marks(epoch, slice, entity, size).thenApply(this::onRead);
         });
     }
 
@@ -89,12 +95,12 @@ final class ClosedEpochs {
     }
 
     /** A full page may end among the announcements of its last entity, and gets the others too. */
-    private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity) {
-        return requests.sendForAll(cql.findMarks(epoch, slice, entity, PAGE)).thenCompose(page -> {
-            var rest = page.size() < PAGE
+    private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity, int size) {
+        return requests.sendForAll(cql.findMarks(epoch, slice, entity, size)).thenCompose(page -> {
+            var rest = page.size() < size
                     ? CompletableFuture.completedFuture(List.<Row>of())
                     : requests.sendForAll(
-                            cql.findMarksOf(Mark.of(page.get(PAGE - 1)).entity(), List.of(epoch)));
+                            cql.findMarksOf(Mark.of(page.get(size - 1)).entity(), List.of(epoch)));
             return rest.thenApply(ofLast ->
                     Stream.concat(page.stream(), ofLast.stream()).map(Mark::of).toList());
         });

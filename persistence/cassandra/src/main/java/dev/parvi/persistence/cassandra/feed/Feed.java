@@ -15,6 +15,7 @@ import dev.parvi.persistence.cassandra.epochs.Mark;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader.FeedChunk;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader.Part;
 import dev.parvi.persistence.cassandra.history.RingWalk;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the change feed: first the histories of all entities, in the order of their tokens, and then the announcements of one closed epoch
@@ -39,8 +41,12 @@ public final class Feed {
 
     private static final int PARALLEL_CHANGES = 32;
 
+    /** A copy reads alone what 16 workers would share.  */
+    private static final int PARALLEL_COPIED = Slices.COUNT * PARALLEL_CHANGES;
+
     private static final int READS_MAX = 200;
     static final long PAUSE_MILLIS = 100;
+    private static final Duration FULL_SEARCH_EVERY = Duration.ofSeconds(10);
 
     /** {@link #next} reads a partition for each epoch, so it does not serve a reader that is further behind. */
     private static final long EPOCHS_AHEAD_MAX = 2 * Epochs.OPEN;
@@ -60,6 +66,9 @@ public final class Feed {
 
     /** A role that may only read cannot close epochs, so its walks deliver the events of open epochs too. */
     private volatile boolean isReadOnly;
+
+    /** The read before the last search of all open epochs that found nothing. */
+    private volatile Epochs.@Nullable Seen lastQuiet;
 
     public Feed(Requests requests, FeedCql cql, Epochs epochs, RingWalk walk, EntityFeedReader entityReader) {
         this.requests = requests;
@@ -81,11 +90,23 @@ public final class Feed {
         return epochs.read().thenCompose(seen -> awaitClosed(seen, seen));
     }
 
-    /** Returns the epoch if no open one has announcements. An append leaves one, which stays in an open epoch until that number grows. */
+    /**
+     * Returns the epoch if no open one has announcements. An append leaves one, which stays in an open epoch until that number grows. Only a writer
+     * that was paused uses an epoch before the current one, so a quiet store searches those less often.
+     */
     public CompletableFuture<String> changeMark() {
-        return epochs.read()
-                .thenCompose(seen ->
-                        hasMarks(seen.open(), seen.current()).thenApply(found -> found ? "" : "" + seen.current()));
+        return epochs.read().thenCompose(seen -> {
+            var quiet = lastQuiet;
+            var wasQuiet = quiet != null
+                    && quiet.current() == seen.current()
+                    && markedEpoch.get() < seen.open()
+                    && quiet.begun().isWithin(FULL_SEARCH_EVERY, seen.begun());
+            return hasMarks(wasQuiet ? seen.current() : seen.open(), seen.current())
+                    .thenApply(found -> {
+                        if (!found && !wasQuiet) lastQuiet = seen;
+                        return found ? "" : "" + seen.current();
+                    });
+        });
     }
 
     CompletableFuture<Boolean> hasMarks(long firstEpoch, long lastEpoch) {
@@ -232,7 +253,8 @@ public final class Feed {
 
     private CompletableFuture<Void> readSlice(Page page) {
         var at = page.at;
-        return closed.read(at.epoch(), (int) at.place(), at.firstId()).thenCompose(marks -> {
+        var size = page.isOfCopy() ? ClosedEpochs.LARGE_PAGE : ClosedEpochs.PAGE;
+        return closed.read(at.epoch(), (int) at.place(), at.firstId(), size).thenCompose(marks -> {
             var byEntity = marks.stream()
                     .filter(mark -> mark.entity().startsWith(page.prefix))
                     .collect(Collectors.groupingBy(Mark::entity, LinkedHashMap::new, Collectors.toList()));
@@ -241,7 +263,7 @@ public final class Feed {
             return readAll(
                     page,
                     parts,
-                    marks.size() < ClosedEpochs.PAGE
+                    marks.size() < size
                             ? nextSlice(page)
                             : afterMarks(page, marks.get(marks.size() - 1).entity()));
         });
@@ -271,8 +293,7 @@ public final class Feed {
             return CompletableFuture.completedFuture(null);
         }
         var together = new ArrayList<Part>();
-        while (!parts.isEmpty()
-                && together.size() < Math.min(page.room(), page.at.walks() ? PARALLEL_HISTORIES : PARALLEL_CHANGES))
+        while (!parts.isEmpty() && together.size() < Math.min(page.room(), page.parallelReads()))
             together.add(parts.remove());
         // Only workers read some slices of one type. Copies, streams and FeedEnd need reads of their own.
         var shares = !page.at.walks() && !page.prefix.isEmpty() && !page.slices.equals(Slices.ALL);
@@ -312,6 +333,7 @@ public final class Feed {
         private final Map<String, Long> tokens = new HashMap<>();
         private FeedCursor at;
         private long bytes;
+        private long parts;
         private boolean waitsForLater;
         private boolean isWaiting;
         private volatile long delayMillis;
@@ -326,6 +348,20 @@ public final class Feed {
             this.seen = seen;
         }
 
+        boolean isOfCopy() {
+            return prefix.isEmpty() && max >= ClosedEpochs.LARGE_PAGE;
+        }
+
+        /** Reads beyond the end of the page are wasted, so a copy reads more at once only as far as its events have been small. */
+        int parallelReads() {
+            if (at.walks()) return PARALLEL_HISTORIES;
+            if (!isOfCopy()) return PARALLEL_CHANGES;
+            var fitting = Math.min(
+                    parts * (FeedPage.BYTES_MAX - bytes) / Math.max(1, bytes),
+                    parts * room() / Math.max(1, events.size()));
+            return (int) Math.max(PARALLEL_CHANGES, Math.min(PARALLEL_COPIED, fitting));
+        }
+
         boolean isFull() {
             return isWaiting || room() <= 0 || bytes > FeedPage.BYTES_MAX;
         }
@@ -336,6 +372,7 @@ public final class Feed {
 
         /** Adds as much of the chunk as fits. */
         void add(Part part, FeedChunk chunk) {
+            parts++;
             // The next listing begins with this entity. New entities could push it out of one that begins earlier.
             if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
             var damage = new ArrayDeque<>(chunk.damaged());

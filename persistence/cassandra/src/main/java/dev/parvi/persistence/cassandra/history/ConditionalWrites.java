@@ -3,11 +3,15 @@ package dev.parvi.persistence.cassandra.history;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.AppendId;
 import dev.parvi.persistence.cassandra.epochs.OwnWatermark;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +24,7 @@ public final class ConditionalWrites {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ConditionalWrites");
     private static final int TRIES_MAX = 10;
     private static final long PAUSE_MILLIS = 500;
+    private static final int PROVED_MAX = 1_000;
 
     private final Requests requests;
     private final Cql cql;
@@ -28,6 +33,10 @@ public final class ConditionalWrites {
     private final LateAppends lateAppends;
     private final OwnWatermark watermark;
     private final WritePermit permit;
+
+    /** Last appends that no takeover can discard any more. Nodes read the roster and the positions again and again. */
+    private final Set<AppendId> proved =
+            Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastUsed(PROVED_MAX)));
 
     public ConditionalWrites(
             Requests requests,
@@ -98,8 +107,9 @@ public final class ConditionalWrites {
     private CompletableFuture<PartitionState> read(String entity, long revision, PartitionState tail, int tries) {
         var last = Math.min(revision, tail.head());
         var term = tail.term();
-        if (!tail.isUncertain(last) || fences.hasAcknowledged(entity, tail.bucket(), term, last))
-            return CompletableFuture.completedFuture(tail);
+        if (!tail.isUncertain(last)
+                || fences.hasAcknowledged(entity, tail.bucket(), term, last)
+                || proved.contains(tail.lastAppend(entity))) return CompletableFuture.completedFuture(tail);
         if (tries > TRIES_MAX)
             return CompletableFuture.failedFuture(new NotServing("other nodes take over " + entity + " continuously"));
         return findAdded(entity, tail)
@@ -107,8 +117,13 @@ public final class ConditionalWrites {
                         ? readAgain(entity, revision, tail, true, tries)
                         : keeps(entity, tail.bucket(), term, last)
                                 .thenCompose(isKept -> isKept
-                                        ? CompletableFuture.completedFuture(tail)
+                                        ? onProved(entity, tail)
                                         : readAgain(entity, revision, tail, false, tries)));
+    }
+
+    private CompletableFuture<PartitionState> onProved(String entity, PartitionState tail) {
+        proved.add(tail.lastAppend(entity));
+        return CompletableFuture.completedFuture(tail);
     }
 
     /** Reads the tail again. If the term is unchanged, the missing events were never acknowledged. */

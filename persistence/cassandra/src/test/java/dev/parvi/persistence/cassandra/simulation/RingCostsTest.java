@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the statements and the virtual time that watermarks take. */
+/** Counts the statements and the virtual time that the store takes. */
 final class RingCostsTest {
     private final BlockingRing simulated = new BlockingRing(50_000);
     private final SimulatedRing ring = simulated.ring;
@@ -79,11 +79,11 @@ final class RingCostsTest {
                         .mapToObj(n -> prefix + n)
                         .filter(name -> EventStore.Slices.of(name) == 0)
                         .limit(prefix.startsWith("b") ? 120 : 600));
-        var event = List.of(new EventStore.Record(ByteString.EMPTY, ""));
+
         simulated
                 .loop
-                .await(CompletableFuture.allOf(names.map(name -> store.append(new EventLog.Append(name, 0, "w", event)))
-                        .toArray(CompletableFuture<?>[]::new)))
+                .await(CompletableFuture.allOf(
+                        names.map(name -> store.append(firstAppend(name))).toArray(CompletableFuture<?>[]::new)))
                 .join();
         get(reader.awaitFeed());
         ring.countsByKind().clear();
@@ -91,6 +91,79 @@ final class RingCostsTest {
         assertThat(get(reader.feed(EventStore.Slices.ALL, "b/", cursor, 500)).events())
                 .hasSize(120);
         assertThat(count("entity >= ?")).isEqualTo(4);
+    }
+
+    @Test
+    void an_unchanged_log_of_another_owner_is_read_with_one_statement() {
+        var writer = new StoreClient(simulated.open());
+        for (var n = 0; n < 2; n++) writer.append("a/1", n, "w", "event");
+        var reader = simulated.open();
+        get(reader.head("a/1"));
+        ring.countsByKind().clear();
+
+        assertThat(get(reader.head("a/1"))).isEqualTo(2);
+        assertThat(count("parvi.event")).isOne();
+
+        writer.append("a/1", 2, "w", "event");
+        ring.countsByKind().clear();
+        assertThat(get(reader.head("a/1"))).isEqualTo(3);
+        assertThat(count("parvi.event")).as("a new append needs a new proof").isEqualTo(3);
+    }
+
+    @Test
+    void a_busy_node_reads_the_epoch_at_most_200_times_a_second() {
+        var store = simulated.stores.open(ring, new RingClient(simulated.loop));
+        ring.countsByKind().clear();
+
+        for (var n = 0; n < 2_000; n++) {
+            var append = firstAppend("a/" + n);
+            simulated.loop.after(n / 4, () -> {
+                var unused = store.append(append);
+            });
+        }
+        simulated.loop.sleep(500);
+
+        assertThat(count("FROM parvi.feed_epoch")).isBetween(50L, 103L);
+    }
+
+    @Test
+    void a_copy_reads_a_busy_slice_several_times_as_fast_as_a_worker() {
+        var store = simulated.stores.open(ring, new RingClient(simulated.loop));
+        var cursor = simulated.loop.await(store.recentCursor()).join();
+        var names = IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> "a/" + n)
+                .filter(name -> EventStore.Slices.of(name) == 0)
+                .limit(2_500)
+                .toList();
+        simulated
+                .loop
+                .await(CompletableFuture.allOf(names.stream()
+                        .map(name -> store.append(firstAppend(name)))
+                        .toArray(CompletableFuture<?>[]::new)))
+                .join();
+        simulated.loop.await(store.awaitFeed()).join();
+
+        var millis = Stream.of("", "a/")
+                .map(prefix -> {
+                    var begun = simulated.loop.now();
+                    var page = simulated
+                            .loop
+                            .await(store.feed(EventStore.Slices.ALL, prefix, cursor, 5_000))
+                            .join();
+                    assertThat(page.events().stream()
+                                    .map(event -> event.entity())
+                                    .sorted()
+                                    .toList())
+                            .isEqualTo(names.stream().sorted().toList());
+                    return simulated.loop.now() - begun;
+                })
+                .toList();
+
+        assertThat(millis.get(0) * 5).isLessThan(millis.get(1));
+    }
+
+    private static EventLog.Append firstAppend(String entity) {
+        return new EventLog.Append(entity, 0, "w", List.of(new EventStore.Record(ByteString.EMPTY, "")));
     }
 
     private long count(String text) {
