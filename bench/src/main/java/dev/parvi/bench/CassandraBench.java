@@ -174,8 +174,10 @@ final class CassandraBench implements Callable<Integer> {
         var writers = new LinkedHashMap<String, MeasuredWriter>();
         writers.put("plain insert", DriverWriter.plainInsert(ring));
         writers.put("conditional batch", DriverWriter.conditionalBatch(ring));
-        writers.put("Parvi's store", new EventStoreWriter(config(ring, "/store")));
-        writers.put("Parvi's journal", new JournalWriter("parvi.journal", config(ring, "/journal")));
+        writers.put("Parvi's store", new WatchedWriter(EventStoreWriter::new, config(ring, "/store")));
+        writers.put(
+                "Parvi's journal",
+                new WatchedWriter(config -> new JournalWriter("parvi.journal", config), config(ring, "/journal")));
         writers.put("stock journal", new JournalWriter(STOCK + ".journal", config(ring, "")));
         return writers;
     }

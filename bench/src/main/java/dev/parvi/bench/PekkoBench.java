@@ -51,6 +51,12 @@ final class PekkoBench implements Callable<Integer> {
             description = "Seconds per load; six of them precede the warm one (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(
+            names = "--failover",
+            paramLabel = "ACCOUNTS",
+            description = "Measure only the loss of a node, with this many accounts.")
+    private int failover;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
@@ -90,6 +96,10 @@ final class PekkoBench implements Callable<Integer> {
                                         .map(jars -> earlier + "/" + jars + "/*")
                                         .collect(Collectors.joining(File.pathSeparator)),
                         projects);
+            if (failover > 0) {
+                print(new Failover(cluster, failover).run("failover, " + peer));
+                return;
+            }
             var load = new Load(cluster, ring.nodes().get(0).pid(), new WrkRun(folder));
             print(load.run("start, " + peer, CONNECTIONS, ACCOUNTS, 3 * seconds));
             print(load.run("early, " + peer, CONNECTIONS, ACCOUNTS, seconds));

@@ -1,0 +1,79 @@
+package dev.parvi.bench;
+
+import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.PeerRequest;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** Kills one of three nodes, and measures how long the others take to answer one command for each account. A third of the accounts has to move. */
+record Failover(AccountCluster cluster, int accounts) {
+    private static final int CLIENTS = 256;
+    private static final int ATTEMPT_MILLIS = 12_000;
+    private static final Duration COMMAND_MAX = Duration.ofMinutes(3);
+
+    Measurement run(String name) {
+        System.setProperty("http.maxConnections", "" + CLIENTS);
+        depositInAll("new");
+        var usual = depositInAll("before");
+        cluster.nodes().get(AccountCluster.NODES - 1).destroyForcibly();
+        var after = depositInAll("after");
+        return Measurement.of(name)
+                .with("s before", usual.seconds)
+                .with("s after", after.seconds)
+                .with("longest wait s", after.longestSeconds);
+    }
+
+    private record Pass(double seconds, double longestSeconds) {}
+
+    private Pass depositInAll(String key) {
+        var threads = Executors.newFixedThreadPool(CLIENTS);
+        try {
+            var begun = System.nanoTime();
+            var waits = IntStream.range(0, accounts)
+                    .mapToObj(n -> CompletableFuture.supplyAsync(() -> deposit(n, key), threads))
+                    .toList();
+            var longest =
+                    waits.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
+            return new Pass((System.nanoTime() - begun) / 1e9, longest / 1e9);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Returns the nanoseconds until the command has succeeded. */
+    private long deposit(int account, String key) {
+        var request = PeerRequest.DEPOSIT.of("f" + account);
+        var url = URI.create(cluster.urls().get(account % (AccountCluster.NODES - 1)) + request.path());
+        var begun = System.nanoTime();
+        while (!isAnswered(url, request.body(), key)) {
+            if (System.nanoTime() - begun > COMMAND_MAX.toNanos())
+                throw new IllegalStateException("no answer from " + url);
+            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+        }
+        return System.nanoTime() - begun;
+    }
+
+    private static boolean isAnswered(URI url, String body, String key) {
+        try {
+            var call = (HttpURLConnection) url.toURL().openConnection();
+            call.setReadTimeout(ATTEMPT_MILLIS);
+            call.setRequestProperty("Accept", "application/json");
+            call.setRequestProperty("Content-Type", "application/json");
+            call.setRequestProperty("Idempotency-Key", key);
+            call.setDoOutput(true);
+            call.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+            try (var answer = call.getInputStream()) {
+                return answer.readAllBytes().length > 0;
+            }
+        } catch (IOException refusedOrLate) {
+            return false;
+        }
+    }
+}
