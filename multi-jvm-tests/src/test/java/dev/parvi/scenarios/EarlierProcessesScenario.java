@@ -289,7 +289,7 @@ class EarlierProcessesScenario {
     private void requireRefusal(Node refused, int exitCode, Node reporter) {
         eventually().until(() -> !refused.process().isAlive());
         assertThat(refused.process().exitValue()).isEqualTo(exitCode);
-        assertThat(folder.resolve(reporter.name() + ".log")).content().contains("runs a release before d641824");
+        assertThat(folder.resolve(reporter.name() + ".log")).content().contains("is older than release 5 (d641824)");
     }
 
     private Node startOld(String release, TestStore kind) throws IOException {

@@ -15,7 +15,7 @@ public final class OldReleases {
     public static final List<String> ROLES =
             List.of("short-keys", "early-delivery", "event-names", "process-journal", "wide-indexes", "limits");
 
-    static final String OLDEST_ACCEPTED = "d641824";
+    static final String OLDEST_ACCEPTED = "release 5 (d641824)";
 
     private OldReleases() {}
 
@@ -33,7 +33,7 @@ public final class OldReleases {
     }
 
     static String refusal(Member old, Cluster cluster) {
-        return "Node " + old.address() + " runs a release before " + OLDEST_ACCEPTED
+        return "Node " + old.address() + " is older than " + OLDEST_ACCEPTED
                 + ", which cannot be in one cluster with the release of " + cluster.selfAddress()
                 + ". Stop all nodes of one release before you start the other";
     }
