@@ -94,7 +94,7 @@ final class CommandRoutes implements RemoteCalls.Local {
                 var unused = answer.thenAccept(caller);
             }
         } else if (region == null) {
-            caller.accept(DeadLetterResponder.MOVES);
+            caller.accept(EntityMoves.REFUSAL);
         } else {
             ask(
                     region,
@@ -107,13 +107,9 @@ final class CommandRoutes implements RemoteCalls.Local {
     @Override
     public void onReply(Attempt attempt, EntityReply reply) {
         system.dispatcher().execute(() -> {
-            if (!isMoving(reply.outcome())) complete(attempt, reply);
+            if (!EntityMoves.isCauseOf(reply.outcome())) complete(attempt, reply);
             else if (!attempt.answer().isDone()) sendToRegion(attempt);
         });
-    }
-
-    private static boolean isMoving(CommandOutcome outcome) {
-        return outcome instanceof NotServing refusal && refusal.reason().equals(DeadLetterResponder.MOVES.reason());
     }
 
     /** Returns null if the entity itself must answer. */
@@ -137,7 +133,7 @@ final class CommandRoutes implements RemoteCalls.Local {
     /** Returns the receiver of a direct call. It leaves the thread of the entity, because the callbacks of the caller may take long. */
     private Consumer<CommandOutcome> callerOf(Attempt attempt) {
         return outcome -> system.dispatcher().execute(() -> {
-            if (outcome != DeadLetterResponder.MOVES) attempt.complete(outcome);
+            if (!EntityMoves.isCauseOf(outcome)) attempt.complete(outcome);
             else if (!attempt.answer().isDone()) sendToRegion(attempt);
         });
     }
@@ -159,7 +155,7 @@ final class CommandRoutes implements RemoteCalls.Local {
                             if (result.isSuccess()) receiver.accept((EntityReply) result.get());
                             else if (String.valueOf(result.failed().get().getMessage())
                                     .contains(TERMINATED))
-                                receiver.accept(EntityReply.to(command, DeadLetterResponder.MOVES));
+                                receiver.accept(EntityReply.to(command, EntityMoves.REFUSAL));
                             return Done.done();
                         },
                         system.dispatcher());

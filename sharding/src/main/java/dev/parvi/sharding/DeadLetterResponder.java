@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * a node that is gone. Without this actor, their senders would wait until the attempt times out.
  */
 final class DeadLetterResponder extends AbstractActorWithTimers {
-    /** The command was not executed, because the entity is stopping or has stopped. */
-    static final NotServing MOVES = new NotServing("the entity is moving");
-
     /** The command was executed, and its reply is in the store. Only older releases have stored replies of this length. */
     static final OutcomeUnknown REPLY_TOO_LONG =
             new OutcomeUnknown("the command was executed, but its reply is too long to be sent between nodes");
@@ -167,7 +164,7 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     }
 
     private NotServing refusal(EntityCommand command) {
-        return failedLoads.getOrDefault(new EntityName(command.type().name(), command.id()), MOVES);
+        return failedLoads.getOrDefault(new EntityName(command.type().name(), command.id()), EntityMoves.REFUSAL);
     }
 
     /** An entity publishes it before it stops. Pekko holds back its commands during the load, so it cannot answer them itself. */

@@ -212,7 +212,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Returns why the entity accepts no commands, or null if it does. */
     private @Nullable CommandOutcome refusal() {
         if (recovery.isQuarantined()) return Quarantine.REJECTION;
-        return isStopping ? DeadLetterResponder.MOVES : null;
+        return isStopping ? EntityMoves.REFUSAL : null;
     }
 
     private void onCallback(EntityCommands.Callback callback) {

@@ -105,7 +105,7 @@ final class EntityCommands implements Owner<PendingCommand> {
     }
 
     void refuseUndecided() {
-        sequencer.abandonUndecided(waiting -> send(waiting, DeadLetterResponder.MOVES));
+        sequencer.abandonUndecided(waiting -> send(waiting, EntityMoves.REFUSAL));
     }
 
     @Override

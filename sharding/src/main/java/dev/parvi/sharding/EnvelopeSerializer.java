@@ -28,6 +28,9 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /** Serializes the messages between nodes as defined in {@code envelope.proto}. The manifest is the full name of the protobuf message. */
 final class EnvelopeSerializer extends SerializerWithStringManifest {
+    /** The form of {@link EntityMoves} between nodes. Earlier releases send and compare this text, so it must not change. */
+    static final String MOVING = "the entity is moving";
+
     private static final String COMMAND = CommandEnvelope.getDescriptor().getFullName();
     private static final String REPLY = CommandReply.getDescriptor().getFullName();
     private static final String WATCH =
@@ -167,7 +170,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         return switch (reply.getOutcomeCase()) {
             case COMPLETED -> completed(reply);
             case REJECTED -> rejection(reply.getRejected());
-            case NOT_SERVED -> new NotServing(reply.getNotServed().getReason());
+            case NOT_SERVED -> refusal(reply.getNotServed());
             case UNKNOWN ->
                 reply.getUnknown().getReplyTooLong()
                         ? DeadLetterResponder.REPLY_TOO_LONG
@@ -192,6 +195,10 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
 
     private static CommandOutcome unreadable(CommandReply reply) {
         return new OutcomeUnknown("the reply to " + reply.getMethod() + " cannot be read here");
+    }
+
+    private static NotServing refusal(CommandReply.NotServed refused) {
+        return refused.getReason().equals(MOVING) ? EntityMoves.REFUSAL : new NotServing(refused.getReason());
     }
 
     private static Rejection rejection(CommandReply.Rejected rejected) {

@@ -77,7 +77,7 @@ class DeadLetterResponderTest {
         gone.tell(
                 new TimedCommand(command("a", "Add", 1, "k"), System.nanoTime(), direct::complete),
                 ActorRef.noSender());
-        assertThat(direct).succeedsWithin(SOON).isSameAs(DeadLetterResponder.MOVES);
+        assertThat(direct).succeedsWithin(SOON).isSameAs(EntityMoves.REFUSAL);
     }
 
     @Test
@@ -136,13 +136,13 @@ class DeadLetterResponderTest {
 
     @Test
     void each_command_of_a_lost_batch_is_answered_as_not_executed() {
-        var reply = new EntityReply("ledger", "b", "Add", DeadLetterResponder.MOVES);
+        var reply = new EntityReply("ledger", "b", "Add", EntityMoves.REFUSAL);
         var lost = List.of(new CallBatch.Item(1, reply), new CallBatch.Item(2, command("a", "Add", 1, "k")));
         SYSTEM.deadLetters().tell(new CallBatch(lost), asker.getRef());
 
         assertThat(asker.expectMsgClass(SOON, CallBatch.class).items())
                 .containsExactly(
-                        new CallBatch.Item(2, new EntityReply("ledger", "a", "Add", DeadLetterResponder.MOVES)));
+                        new CallBatch.Item(2, new EntityReply("ledger", "a", "Add", EntityMoves.REFUSAL)));
     }
 
     @Test

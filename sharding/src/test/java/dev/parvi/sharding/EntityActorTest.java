@@ -355,7 +355,7 @@ class EntityActorTest {
         entity.tell(EntityStop.STOP, ActorRef.noSender());
         tell(entity, "Add", 6);
 
-        assertThat(((NotServing) outcome()).reason()).isEqualTo("the entity is moving");
+        assertThat(outcome()).matches(EntityMoves::isCauseOf);
         journal.letGo();
         assertThat(completed().revision()).isEqualTo(1);
         caller.expectTerminated(entity);

@@ -130,6 +130,15 @@ class EnvelopeSerializerTest {
                 .isInstanceOf(NotSerializableException.class);
     }
 
+    @Test
+    void a_move_travels_as_the_text_of_earlier_releases() throws Exception {
+        var sent = serializer().toBinary(new EntityReply("ledger", "a", "Add", EntityMoves.REFUSAL));
+
+        assertThat(CommandReply.parseFrom(sent).getNotServed().getReason()).isEqualTo("the entity is moving");
+        assertThat(outcome(new NotServing("the entity is moving"))).matches(EntityMoves::isCauseOf);
+        assertThat(EntityMoves.isCauseOf(outcome(new NotServing("the store is failing")))).isFalse();
+    }
+
     private static CommandOutcome outcome(CommandOutcome outcome) throws NotSerializableException {
         return ((EntityReply) overTheWire(new EntityReply("ledger", "a", "Add", outcome))).outcome();
     }

@@ -126,7 +126,7 @@ class ForgottenKeyTest {
 
         send(entity, 1, "k0");
         entity.tell(EntityStop.STOP, ActorRef.noSender());
-        assertThat(((NotServing) outcome()).reason()).isEqualTo("the entity is moving");
+        assertThat(outcome()).matches(EntityMoves::isCauseOf);
     }
 
     private CompletableFuture<Optional<OutcomeRecord>> findInJournal(String id, String key) {
