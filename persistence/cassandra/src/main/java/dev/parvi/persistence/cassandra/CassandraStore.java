@@ -45,7 +45,11 @@ import dev.parvi.persistence.cassandra.history.Partitions;
 import dev.parvi.persistence.cassandra.history.RingWalk;
 import dev.parvi.persistence.cassandra.history.Snapshots;
 import dev.parvi.persistence.cassandra.history.WritePermit;
+import dev.parvi.persistence.cassandra.lists.EntryWrites;
+import dev.parvi.persistence.cassandra.lists.IndexedAppends;
 import dev.parvi.persistence.cassandra.lists.ListCql;
+import dev.parvi.persistence.cassandra.lists.ListSlices;
+import dev.parvi.persistence.cassandra.lists.ListVersions;
 import dev.parvi.persistence.cassandra.lists.Lists;
 import dev.parvi.persistence.cassandra.ring.CompleteReads;
 import dev.parvi.persistence.cassandra.ring.RingRecords;
@@ -142,17 +146,12 @@ final class CassandraStore implements EventStore {
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
         var schema = new CassandraSchema(session, keyspace, settings);
-        this.lists = new Lists(
-                requests,
-                listCql,
-                appends,
-                conditionalWrites,
-                histories,
-                settings,
-                host.clocks(),
-                schema::allowWideIndexes,
-                permit);
-        this.writes = new AppendQueue(lists::execute, common, settings, counters);
+        var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
+        var slices = new ListSlices(requests, listCql, host.clocks(), settings.indexGrowth(), schema::allowWideIndexes);
+        var entryWrites = new EntryWrites(requests, listCql, slices, host.clocks());
+        this.lists = new Lists(requests, listCql, versions, slices, entryWrites, permit);
+        var indexed = new IndexedAppends(appends, versions, entryWrites, permit);
+        this.writes = new AppendQueue((append, onDoubt) -> append.entries() == null ? appends.execute(append, onDoubt) : indexed.execute(append, onDoubt), common, settings, counters);
         this.timers = new Timers(requests, timerCql, writes::append, permit);
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Lists and deletions include a width from its announcement on, and entries use it only one interval later. Each node can therefore rely on a
  * width that it has read within a tenth of the interval. The width is not stored with the entries, so it outlasts a {@code TRUNCATE} of their table.
  */
-final class ListSlices {
+public final class ListSlices {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ListSlices");
 
     /** Stored data depends on these numbers. */
@@ -35,7 +35,7 @@ final class ListSlices {
     private final Map<Long, Width> known = new ConcurrentHashMap<>();
     private final Map<Long, Step> lastSteps = new HashMap<>();
 
-    ListSlices(Requests requests, ListCql cql, Clocks clocks, Growth growth, Runnable excludeEarlierReleases) {
+    public ListSlices(Requests requests, ListCql cql, Clocks clocks, Growth growth, Runnable excludeEarlierReleases) {
         this.requests = requests;
         this.cql = cql;
         this.clocks = clocks;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The deleted versions of an entity follow its live ones, so a read with a limit ends before them. It must find as many rows as it asks
  * for. A replaced version therefore remains, without its entries, until the next one is replaced too.
  */
-final class ListVersions {
+public final class ListVersions {
     private final Requests requests;
     private final ListCql cql;
     private final ConditionalWrites conditionalWrites;
@@ -34,7 +34,7 @@ final class ListVersions {
     private final RecentEntities<Acknowledged> acknowledged;
 
     /** @param entitiesMax of each type */
-    ListVersions(
+    public ListVersions(
             Requests requests, ListCql cql, ConditionalWrites conditionalWrites, Histories histories, int entitiesMax) {
         this.acknowledged = new RecentEntities<>(entitiesMax);
         this.requests = requests;

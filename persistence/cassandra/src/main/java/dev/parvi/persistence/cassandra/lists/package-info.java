@@ -1,5 +1,5 @@
 /**
- * The indexes of lists and totals. {@code Lists} explains how entries follow their events without a transaction, and {@code ListSlices} how an
+ * The indexes of lists and totals. {@code EntryWrites} explains how entries follow their events without a transaction, and {@code ListSlices} how an
  * index grows. Not for applications.
  */
 @NullMarked
