@@ -13,6 +13,7 @@ import dev.parvi.entity.Rejection.Code;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.JournalWrites;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.process.journal.ProcessWaits;
@@ -90,7 +91,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     }
 
     private List<ProcessEvent> eventsOf(String rpc, ProcessState state, Message request, CommandContext context) {
-        var waits = new ProcessWaits(state, context.time(), state.getJournaled() || owner.writesJournal());
+        var waits = new ProcessWaits(state, context.time(), ProcessEngine.ofNextTurn(state, owner));
         return TaskReports.withEndOfWait(waits, eventsOf(rpc, waits, request, context));
     }
 
@@ -144,7 +145,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .addAllTasks(Tasks.forWorker(state))
                 .setRuns(state.getRuns())
                 .setTimeMillis(context.time().toEpochMilli())
-                .setAbandons(!state.getJournaled() && state.getInterventionsCount() > 0)
+                .setAbandons(ProcessEngine.of(state).isEarlier() && state.getInterventionsCount() > 0)
                 .setChild(Tasks.blockingChild(state))
                 .build();
     }

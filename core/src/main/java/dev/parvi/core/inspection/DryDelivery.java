@@ -18,6 +18,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -191,7 +192,7 @@ final class DryDelivery implements TurnHost, EntityClient {
 
     /** A turn in the earlier form must show its failure, and not leave it to the next turn. */
     @Override
-    public boolean writesJournal() {
-        return false;
+    public ProcessEngine engine() {
+        return ProcessEngine.EARLIER;
     }
 }

@@ -21,6 +21,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
@@ -141,7 +142,7 @@ public final class OpenWork {
     private void rehearse(EventConsumer<?> process, Logs.Entry last) {
         var host = hostFor(process, last.log());
         var state = (ProcessState) new PastStates(host).after(last);
-        if (state.getStatus() != ProcessInfo.Status.RUNNING || !state.hasWait() && !state.getJournaled()) return;
+        if (state.getStatus() != ProcessInfo.Status.RUNNING || !state.hasWait() && ProcessEngine.of(state).isEarlier()) return;
         try {
             TurnRunner.rehearse(host, (DurableProcess<?, ?>) creator.apply(process), last, state)
                     .join();

@@ -8,6 +8,7 @@ import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.StoredShape;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
@@ -106,7 +107,7 @@ final class CallJournal {
     /** Returns a call of the current part, as it would be recorded. */
     ProcessCall.Builder call(Kind kind, String name) {
         var call = Calls.of(kind, name).setCompensates(part > 0);
-        if (!state.getJournaled()) return call;
+        if (ProcessEngine.of(state).isEarlier()) return call;
         call.setPart(part).setOrdered(beforeGroup < 0).setUndoesChild(isUndoingChild);
         if (part > 0) return call;
         return beforeGroup < 0
@@ -120,7 +121,7 @@ final class CallJournal {
         var call = list().find(asked.build());
         if (call == null) return null;
         // Later turns accept any order in an abandoned part, and the first must register the same compensations.
-        if (!start.wasForced() && !isAbandoned() && state.getJournaled() && !list().isNext(call))
+        if (!start.wasForced() && !isAbandoned() && ProcessEngine.of(state).hasJournal() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
         var difference = CallDifferences.describe(call, asked, start.wasForced());
@@ -185,7 +186,7 @@ final class CallJournal {
 
     /** Returns whether the function's next call is not made. A cancellation within a turn waits for the end of that turn. */
     boolean isCancelled() {
-        return !isCompensating() && (state.getJournaled() ? state.getCancels() : state.getCancelRequested());
+        return !isCompensating() && (ProcessEngine.of(state).hasJournal() ? state.getCancels() : state.getCancelRequested());
     }
 
     private boolean hasFailed() {
@@ -235,7 +236,7 @@ final class CallJournal {
     private boolean isReplaying() {
         if (calls.firstUnmet() != null || isClosed() || state.hasWait()) return true;
         // The earlier form has no record of a cancelled wait, which may follow this place.
-        assumesWait = isCancelled() && state.getName().isEmpty();
+        assumesWait = isCancelled() && ProcessEngine.ofKeys(state).isEarlier();
         return assumesWait;
     }
 
@@ -308,7 +309,7 @@ final class CallJournal {
     long store(ProcessRecord.Builder further) {
         guard.requireRunning();
         var write = ProcessWrite.newBuilder().setRecord(further);
-        return state.getJournaled() ? guard.guarded(() -> write(write)) : 0;
+        return ProcessEngine.of(state).hasJournal() ? guard.guarded(() -> write(write)) : 0;
     }
 
     /** Begins to store the changes so far. The commands that follow wait for that, so the function sleeps once for both. */
@@ -366,7 +367,7 @@ final class CallJournal {
         if (over != null) return over;
         begin(call, true);
         throw await(
-                wait.setCall(state.getJournaled() ? call.setPlace(calls.all().size()) : call));
+                wait.setCall(ProcessEngine.of(state).hasJournal() ? call.setPlace(calls.all().size()) : call));
     }
 
     Stop await(ProcessWait.Builder wait) {
@@ -473,7 +474,7 @@ final class CallJournal {
             throw guard.differ("the function ends with " + now.getCompensations() + " compensations instead of "
                     + failure.getCompensations());
         // Compensations that have begun in the earlier form keep their time.
-        if (!state.getJournaled() || !state.hasFailure() && missing != null && missing.getCompensates())
+        if (ProcessEngine.of(state).isEarlier() || !state.hasFailure() && missing != null && missing.getCompensates())
             failure.clearTimeMillis();
         var ended = failure.setCompensations(now.getCompensations()).build();
         if (!ended.equals(state.getFailure())) unstored.setFailure(ended);

@@ -17,6 +17,7 @@ import dev.parvi.process.First;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.Task;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.SignalSource;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
@@ -257,7 +258,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
                             + type.getName() + "\"}");
         if (status.getSerializedSize() > STATUS_BYTES_MAX)
             throw guard.hold(new Withheld(HoldReason.LIMIT_REACHED, "the status has more than 16 KiB"));
-        if (scope.start().state().getJournaled()) journal.setStatus(status.toByteString());
+        if (ProcessEngine.of(scope.start().state()).hasJournal()) journal.setStatus(status.toByteString());
         else
             scope.start()
                     .host()
@@ -338,7 +339,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     }
 
     private void requireJournal(String what) {
-        if (!scope.start().state().getJournaled())
+        if (ProcessEngine.of(scope.start().state()).isEarlier())
             throw guard.misuse(what + " needs this release of Parvi on all nodes; complete the update");
     }
 
@@ -354,7 +355,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     private ProcessCall await(Kind kind, String name, ProcessWait.Builder wait) {
         enterInOrder();
         var asked = journal.call(kind, name);
-        if (scope.start().state().getJournaled()) asked.setDigest(wait.build().toByteString());
+        if (ProcessEngine.of(scope.start().state()).hasJournal()) asked.setDigest(wait.build().toByteString());
         var call = journal.repeatOrAwait(asked, wait);
         if (call.getCancelled()) throw journal.endPart();
         return call;

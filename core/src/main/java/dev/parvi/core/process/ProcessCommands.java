@@ -14,6 +14,7 @@ import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.JournalWrites;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
@@ -41,7 +42,7 @@ final class ProcessCommands {
     private final TurnRunner.Scope scope;
     private final FunctionGuard guard;
     private final CallJournal journal;
-    private final boolean isJournaled;
+    private final ProcessEngine engine;
 
     /** The outcomes of the commands of the undo that is running. */
     private @Nullable List<CommandFuture<?>> ofUndo;
@@ -93,7 +94,7 @@ final class ProcessCommands {
         this.scope = scope;
         this.guard = scope.guard();
         this.journal = scope.journal();
-        this.isJournaled = scope.start().state().getJournaled();
+        this.engine = ProcessEngine.of(scope.start().state());
     }
 
     @Nullable
@@ -181,7 +182,7 @@ final class ProcessCommands {
 
     /** After a restore, the function may fail elsewhere. Its compensations must then not get the names of its other commands. */
     private String partName() {
-        return journal.isCompensating() && !scope.keys().name().isEmpty() ? "/compensation" : "";
+        return journal.isCompensating() && !scope.keys().areEarlier() ? "/compensation" : "";
     }
 
     /** The events of the receiver are named by the process, so they get the same keys if a restore loses it and it is started again. */
@@ -203,7 +204,7 @@ final class ProcessCommands {
     private void send(List<Asked> calls) {
         record(calls);
         // Code that iterates over a set registers its compensations in the same order each time.
-        var round = scope.keys().name().isEmpty()
+        var round = scope.keys().areEarlier()
                 ? calls
                 : calls.stream()
                         .sorted(Comparator.comparingInt(asked -> asked.call.getPlace()))
@@ -215,7 +216,7 @@ final class ProcessCommands {
         if (failure == null) awaitChildren(round);
         var answered = round.stream().filter(ProcessCommands::isAnswered).toList();
         var outcomes = answered.stream().map(this::outcomeOf).iterator();
-        if (failure == null && !open.isEmpty() && isJournaled) journal.endIfFull();
+        if (failure == null && !open.isEmpty() && engine.hasJournal()) journal.endIfFull();
         var outer = visit;
         for (var asked : answered) {
             visit = asked.visit;
@@ -251,7 +252,7 @@ final class ProcessCommands {
             if (asked.awaitsEnd && !journal.isCompensating()) requireNewChild(asked, added.contains(asked));
         for (var asked : added) asked.call = journal.open(asked.call.toBuilder());
         round.forEach(asked -> asked.place = asked.call.getPlace());
-        if (!isJournaled || !journal.mayResume()) return;
+        if (engine.isEarlier() || !journal.mayResume()) return;
         var unsent = round.stream()
                 .filter(asked -> Calls.isOpen(asked.call)
                         && asked.call.getNumber() == 0
@@ -336,7 +337,7 @@ final class ProcessCommands {
                     .observer()
                     .onAdvice("a later run starts a " + command.type().name()
                             + " that exists, so that child does not run again; give each run's child its own id");
-        if (!isJournaled) call.clearShape();
+        if (engine.isEarlier()) call.clearShape();
         else if (call.getValue().size() > CallJournal.VALUE_BYTES_MAX)
             throw new Withheld(
                     HoldReason.LIMIT_REACHED,

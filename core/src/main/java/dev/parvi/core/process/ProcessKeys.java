@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.process.journal.EarlierUses;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -21,9 +22,9 @@ import java.util.regex.Pattern;
 record ProcessKeys(String entity, ProcessState state) {
     private static final Pattern NUMBERED = Pattern.compile("(?s)(.*) #(\\d{1,9})");
 
-    /** Returns an empty name if the process has begun in the earlier form. */
-    ByteString name() {
-        return state.getName();
+    /** Returns whether the keys follow the formulas of the earlier engine. */
+    boolean areEarlier() {
+        return ProcessEngine.ofKeys(state).isEarlier();
     }
 
     /**
@@ -43,7 +44,7 @@ record ProcessKeys(String entity, ProcessState state) {
 
     /** Returns the start of the keys that name the events which the process causes. */
     String ofCauses() {
-        return name().isEmpty() ? entity : hex(name());
+        return areEarlier() ? entity : hex(state.getName());
     }
 
     /** Returns the name of the next run. It follows from all requests so far, so no random number repeats. */
@@ -53,9 +54,9 @@ record ProcessKeys(String entity, ProcessState state) {
 
     String ofStep(ProcessCall step) {
         if (!step.getStepKey().isEmpty()) return step.getStepKey();
-        if (!name().isEmpty() || !step.getDigest().isEmpty())
+        if (!areEarlier() || !step.getDigest().isEmpty())
             return hex(digest(
-                    ((step.getCompensates() || step.getUndoes()) && !name().isEmpty() ? "compensation/" : "step/")
+                    ((step.getCompensates() || step.getUndoes()) && !areEarlier() ? "compensation/" : "step/")
                             + hex(step.getDigest()) + useOfStep(step) + "/" + step.getName()));
         var numbered = NUMBERED.matcher(step.getName());
         return entity + "/"
@@ -64,7 +65,7 @@ record ProcessKeys(String entity, ProcessState state) {
 
     /** Returns the source of random bits for the function. The algorithm of {@link Random} is specified, so another JDK replays the same numbers. */
     IntSupplier randomOfFunction(Instant startedAt) {
-        return name().isEmpty()
+        return areEarlier()
                 ? new Random(31 * startedAt.toEpochMilli() + entity.hashCode() * 0x9E3779B97F4A7C15L)::nextInt
                 : random("");
     }

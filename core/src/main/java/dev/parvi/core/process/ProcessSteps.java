@@ -9,6 +9,7 @@ import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.StepOutcome;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.ProcessAttempt;
 import dev.parvi.protobuf.ProcessCall;
@@ -41,7 +42,7 @@ final class ProcessSteps {
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final TaskWaits waits;
-    private final boolean isJournaled;
+    private final ProcessEngine engine;
     private final Map<List<Object>, Integer> counts = new HashMap<>();
     private final Set<String> keys = new HashSet<>();
     private final Map<RuntimeException, Begun<?>> failures = new IdentityHashMap<>(2);
@@ -71,7 +72,7 @@ final class ProcessSteps {
         this.guard = scope.guard();
         this.journal = scope.journal();
         this.waits = new TaskWaits(scope);
-        this.isJournaled = scope.start().state().getJournaled();
+        this.engine = ProcessEngine.of(scope.start().state());
     }
 
     @SuppressWarnings("NullAway")
@@ -125,10 +126,10 @@ final class ProcessSteps {
     private <T> Begun<T> begin(
             Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo, boolean asTask) {
         if (undo != null) journal.requireFunction();
-        if (undo != null && isJournaled)
+        if (undo != null && engine.hasJournal())
             asked.setCompensations(asked.getCompensations() + 1).setRegistered(asked.getRegistered() + 1);
         var call = journal.repeat(asked);
-        var isRepeated = call != null && isJournaled;
+        var isRepeated = call != null && engine.hasJournal();
         if (call == null) call = add(step, asked, asTask);
         else if (Captures.differ(call.getCaptured(), asked.getCaptured()))
             throw guard.misuse(
@@ -238,7 +239,7 @@ final class ProcessSteps {
         if (step.name.length() > NAME_LENGTH_MAX && step.input.isEmpty() || step.name.length() > 2 * NAME_LENGTH_MAX)
             throw guard.misuse(
                     "the name of a step is longer than " + NAME_LENGTH_MAX + " characters; pass the data as its input");
-        var countsApart = journal.isCompensating() && !scope.keys().name().isEmpty();
+        var countsApart = journal.isCompensating() && !scope.keys().areEarlier();
         int number = counts.merge(List.of(step.name, step.input, countsApart), 1, Integer::sum);
         if (number == 2 && step.input.isEmpty())
             host.observer()
@@ -251,7 +252,7 @@ final class ProcessSteps {
         if (call.getName().contains(" #") && !keys.add(countsApart + ProcessKeys.hex(step.input) + call.getName()))
             throw guard.misuse(
                     "the process has " + Calls.describe(call.build()) + " twice; pass the number as its input");
-        return host.isStrict() && isJournaled ? call.setCaptured(Captures.plainValuesOf(step.code)) : call;
+        return host.isStrict() && engine.hasJournal() ? call.setCaptured(Captures.plainValuesOf(step.code)) : call;
     }
 
     /** The input of an undo is the key of its step, so its own key does not depend on how far the function has got. */
@@ -299,7 +300,7 @@ final class ProcessSteps {
         guard.requireRunning();
         var report = code.end(returned.orElseGet(() -> StepCode.timedOut(timeout)));
         var call = open.toBuilder().clearOutcome().clearOptional();
-        if (isJournaled) call.setProgress(report.getProgress());
+        if (engine.hasJournal()) call.setProgress(report.getProgress());
         if (report.getKind() == ProcessReport.Kind.ENDED) call.setAttempts(open.getAttempts() + 1);
         // Later calls may have used the time of a step that an operator lets run again.
         var isLast = open.getPlace() == journal.calls().all().size() - 1;
@@ -308,7 +309,7 @@ final class ProcessSteps {
             journal.close(call.mergeFrom(report.getOutcome()));
             journal.endIfFull();
             journal.store(ProcessRecord.newBuilder());
-        } else if (returned.isEmpty() && isJournaled && isLast)
+        } else if (returned.isEmpty() && engine.hasJournal() && isLast)
             journal.close(
                     call.setTask(taskOf(step, true).setDueMillis(host.tick().millis() + report.getPauseMillis())));
         else
@@ -321,11 +322,11 @@ final class ProcessSteps {
         var needs = step.retry.limit().isPresent()
                 || step.retry.timeout().compareTo(Retry.TIMEOUT_MAX) > 0
                 || !host.lengthOf(step.name).isZero();
-        if (needs && !isJournaled)
+        if (needs && engine.isEarlier())
             host.observer()
                     .onAdvice("the step \"" + step.name
                             + "\" has no limit and at most 50 s until all nodes have this release of Parvi");
-        return needs && isJournaled;
+        return needs && engine.hasJournal();
     }
 
     private ProcessTask.Builder taskOf(Request<?> step, boolean mayHaveBegun) {

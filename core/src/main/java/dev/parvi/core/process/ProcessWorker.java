@@ -17,6 +17,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.Tasks;
 import dev.parvi.process.journal.Unsettled;
@@ -204,7 +205,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         if (context.sender().isFollowedBy(later -> ProcessEvents.endsTurn(StoredCalls.eventIn(later)))) return;
         var state = context.state(ProcessState.class);
         // After a rollback, f717678 can end a wait that comes before the first record, although it cannot run the turn.
-        if (state.getJournaled()) {
+        if (ProcessEngine.of(state).hasJournal()) {
             context.await(new TurnWatch(process, context, state.getTurn()).watch());
             return;
         }
@@ -216,7 +217,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private boolean hasLeftChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
         var host = hostOf(context);
-        if (awaited.getKind() != ProcessCall.Kind.PROCESS || !host.writesJournal()) return false;
+        if (awaited.getKind() != ProcessCall.Kind.PROCESS || host.engine().isEarlier()) return false;
         var now = (ProcessProgress)
                 host.await(TurnWatch.progressOf(type(), context)).reply();
         if (now.getChild().equals(awaited.getName())) return false;
@@ -263,7 +264,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var awaited = state.getWait().getCall();
         if (awaited.getKind() != ProcessCall.Kind.PROCESS) return;
         var cancels = state.getCancelRequested() && Calls.isCancellable(awaited);
-        if (join(own, awaited.getName(), cancels, context) && hostOf(context).writesJournal())
+        if (join(own, awaited.getName(), cancels, context) && hostOf(context).engine().hasJournal())
             breakCircle(own, awaited, context);
     }
 

@@ -7,6 +7,7 @@ import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -165,7 +166,7 @@ final class RunEffects {
 
     /** Stores the marks before the end of the run. If a cancellation overtakes that end, the compensations may remove some again. */
     void markUnsettled() {
-        if (!state.getJournaled()) return;
+        if (ProcessEngine.of(state).isEarlier()) return;
         var calls = List.copyOf(journal.calls().all());
         var results = new HashMap<String, ProcessCall>();
         for (var each : List.of(state.getSignalsList(), calls))

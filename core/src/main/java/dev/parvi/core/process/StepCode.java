@@ -10,6 +10,7 @@ import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessReport;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class StepCode {
     private final ProcessCall call;
     private final ProcessSteps.Request<?> step;
     private final StepProgress progress;
-    private final boolean isJournaled;
+    private final ProcessEngine engine;
     private volatile @Nullable Throwable thrown;
     private volatile long reactsUntil = Long.MIN_VALUE;
 
@@ -39,7 +40,7 @@ final class StepCode {
         this.call = call;
         this.step = step;
         this.progress = new StepProgress(scope.start(), call);
-        this.isJournaled = scope.start().state().getJournaled();
+        this.engine = ProcessEngine.of(scope.start().state());
     }
 
     ProcessSteps.Request<?> step() {
@@ -61,7 +62,7 @@ final class StepCode {
         } catch (Exception failure) {
             var cause = Failures.cause(failure);
             thrown = cause;
-            if (isJournaled
+            if (engine.hasJournal()
                     && cause instanceof Rejection rejection
                     && rejection.code().isForAuthors())
                 return Calls.rejected(ProcessCall.newBuilder(), rejection)
@@ -73,7 +74,7 @@ final class StepCode {
         }
         if (host.tick().uptime() < reactsUntil) throw new InterruptedException();
         var outcome = ProcessCall.newBuilder();
-        if (!isJournaled)
+        if (engine.isEarlier())
             return outcome.setValue(ResultValues.encodeResult(step.type() == void.class ? true : returned))
                     .build();
         return outcome.setValue(
@@ -104,7 +105,7 @@ final class StepCode {
 
     /** Returns the pause that the code has asked for. A turn in the earlier form has no record of it, so its repetition would differ. */
     Optional<Duration> retryAfter() {
-        return isJournaled && thrown instanceof RetryAfter later
+        return engine.hasJournal() && thrown instanceof RetryAfter later
                 ? Optional.of(host.withJitter(later.pause()))
                 : Optional.empty();
     }
@@ -136,7 +137,7 @@ final class StepCode {
         var number = call.getAttempts() + 1;
         var pause = RetryPolicy.pause(
                 number, step.retry().firstPause(), step.retry().longestPause());
-        return host.isStrict() || !isJournaled
+        return host.isStrict() || engine.isEarlier()
                 ? pause
                 : pause.minus(pause.multipliedBy(scope.keys()
                                         .random(scope.keys().ofStep(call) + number)

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessReport;
@@ -47,7 +48,7 @@ final class StepProgress {
     }
 
     private synchronized void store() {
-        isStoring = !hasEnded && !last.equals(stored) && start.state().getJournaled();
+        isStoring = !hasEnded && !last.equals(stored) && ProcessEngine.of(start.state()).hasJournal();
         if (!isStoring) return;
         var sent = last;
         var report = TaskCommands.reportOn(start.state(), step)

@@ -4,6 +4,7 @@ import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEngine;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +39,9 @@ public interface TurnHost extends WorkerHost {
         return false;
     }
 
-    /** Returns false in a dry run or a simulation of turns in the earlier form. */
-    default boolean writesJournal() {
-        return true;
+    /** Returns the engine for new turns. It is the earlier one only in a dry run or a simulation of turns in the earlier form. */
+    default ProcessEngine engine() {
+        return ProcessEngine.JOURNAL;
     }
 
     /** Identifies this node among the members of its cluster. */

@@ -15,6 +15,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.ProcessWaits;
 import dev.parvi.protobuf.HoldReason;
@@ -100,7 +101,7 @@ public final class TurnRunner {
     /** Replays a process without effects, cancels it there, and runs each compensation up to its first effect. Fails with what would hold it. */
     public static CompletableFuture<Void> rehearse(
             TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state) {
-        var waits = new ProcessWaits(state, Instant.ofEpochMilli(host.tick().millis()), true);
+        var waits = new ProcessWaits(state, Instant.ofEpochMilli(host.tick().millis()), ProcessEngine.JOURNAL);
         var cancelled = state.hasWait()
                 ? ProcessEvents.apply(state, waits.cancelled(state.getWait().getCall()))
                 : state;
@@ -314,7 +315,7 @@ public final class TurnRunner {
                 .setSubject(subjectOf(cause))
                 .setLacksCalls(journal.lacksCalls());
         Withheld.fullMailboxOf(cause).ifPresent(hold::setFullMailbox);
-        if (state.getJournaled()) {
+        if (ProcessEngine.of(state).hasJournal()) {
             journal.calls().dropUnstored(journal.part());
             journal.visits().dropUnstored(journal.part());
             scope.run()

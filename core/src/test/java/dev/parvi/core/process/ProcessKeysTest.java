@@ -7,6 +7,7 @@ import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.JournalWrites;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.process.journal.ProcessWaits;
@@ -70,7 +71,7 @@ final class ProcessKeysTest {
                 .addAllCalls(inputs.mapToObj(ProcessKeysTest::charge).toList())
                 .build();
         var write = ProcessWrite.newBuilder().setTurn(state.getTurn()).setRun(ProcessCall.getDefaultInstance());
-        for (var event : new JournalWrites(null, new ProcessWaits(state, Instant.EPOCH, true), ProcessOwner.IDLE)
+        for (var event : new JournalWrites(null, new ProcessWaits(state, Instant.EPOCH, ProcessEngine.JOURNAL), ProcessOwner.IDLE)
                 .record(write.build())) state = ProcessEvents.apply(state, event);
     }
 

@@ -54,7 +54,7 @@ public final class JournalWrites {
             var started = ProcessStarted.newBuilder()
                     .setPrincipal(context.principal())
                     .setTime(Calls.timestamp(waits.now()));
-            if (waits.isJournaled())
+            if (waits.nextEngine().hasJournal())
                 started.setRequest(NO_MESSAGE)
                         .setCountsInputs(!owner.hasEarlierNodes())
                         .setRun(Calls.answered(ProcessCall.newBuilder(), request)
@@ -74,7 +74,7 @@ public final class JournalWrites {
     /** Starts the process with the request for {@code Run} in a signal, and stores the signal with it. */
     public List<ProcessEvent> startWith(Message request, ProcessCall signal, CommandContext context) {
         var started = start(request, context).get(0);
-        var running = new ProcessWaits(ProcessEvents.apply(state, started), waits.now(), waits.isJournaled());
+        var running = new ProcessWaits(ProcessEvents.apply(state, started), waits.now(), waits.nextEngine());
         return List.of(started, running.signal(signal).get(0));
     }
 
@@ -130,7 +130,7 @@ public final class JournalWrites {
                 .setAdvanced(turn.toBuilder().clearNext())
                 .build();
         var after = new ProcessWaits(
-                turn.hasEnd() ? state : ProcessEvents.apply(state, advanced), waits.now(), waits.isJournaled());
+                turn.hasEnd() ? state : ProcessEvents.apply(state, advanced), waits.now(), waits.nextEngine());
         var next = turn.hasEnd()
                 ? ended(turn.getEnd().toBuilder())
                 : turn.hasWait() ? after.begin(turn.getWait()) : after.nextTurn();
@@ -213,11 +213,11 @@ public final class JournalWrites {
         var awaited = state.getWait().getCall();
         if (!child.isEmpty() && !Tasks.blockingChild(state).equals(child)) return List.of();
         waits.requireRunning();
-        if (!waits.isJournaled())
+        if (waits.nextEngine().isEarlier())
             throw Rejection.of(
                     Code.FAILED_PRECONDITION, "a node of an earlier release still runs; complete the update first");
         // Only the delivery of such a turn has its calls. It stores them when it fails again.
-        if (!state.hasWait() && !state.getJournaled())
+        if (!state.hasWait() && ProcessEngine.of(state).isEarlier())
             return List.of(recorded(ProcessRecord.newBuilder()
                     .setIntervention(intervention(ProcessIntervention.Kind.KIND_UNSPECIFIED, ""))
                     .build()));

@@ -85,7 +85,7 @@ public final class ProcessEvents {
                 .setRequest(run.getValue())
                 .setRequestShape(run.getShape())
                 .setRunName(run.getDigest());
-        if (state.getName().isEmpty()) state.setName(run.getDigest());
+        if (ProcessEngine.ofKeys(state).isEarlier()) state.setName(run.getDigest());
         if (!state.hasForgetsBy())
             state.setForgetsBy(
                     Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis()).plus(FORGOTTEN_WITHIN)));
@@ -204,7 +204,7 @@ public final class ProcessEvents {
     }
 
     private static void end(ProcessState.Builder state, ProcessEnded end) {
-        if (state.getJournaled()) end.getCallsList().forEach(call -> put(state, call));
+        if (ProcessEngine.of(state).hasJournal()) end.getCallsList().forEach(call -> put(state, call));
         else state.addAllCalls(end.getCallsList());
         Unsettled.collect(state, end.getTime());
         var calls = state.getCallsList().stream().map(Calls::withoutData).toList();

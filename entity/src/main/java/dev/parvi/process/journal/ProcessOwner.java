@@ -7,9 +7,9 @@ public interface ProcessOwner {
     /** A node that leaves all turns to the workers. */
     ProcessOwner IDLE = new ProcessOwner() {};
 
-    /** Only the simulation returns false, to get processes in the form that earlier releases have stored. */
-    default boolean writesJournal() {
-        return true;
+    /** Returns the engine for new turns. Only the simulation returns the earlier one, to get processes in the form that earlier releases have stored. */
+    default ProcessEngine engine() {
+        return ProcessEngine.JOURNAL;
     }
 
     /** Returns whether the cluster has a node of the last release, which does not count the inputs of steps. */

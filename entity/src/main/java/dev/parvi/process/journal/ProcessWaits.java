@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * Decides when the waits of a process begin and end. Only the entity does so, so a signal, a timer and a cancellation that arrive together resume a
  * process once. The methods return events, and throw rejections.
  *
- * @param isJournaled whether the next turn is recorded in the journal
+ * @param nextEngine the engine of the next turn
  */
-public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled) {
+public record ProcessWaits(ProcessState state, Instant now, ProcessEngine nextEngine) {
 
     /** A process that waits for another or for tasks asks for them again this often. Its timer also keeps it from expiring. */
     private static final Duration JOINED_EVERY = Duration.ofDays(1);
@@ -136,8 +136,8 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
 
     /** The earlier form cannot record a cancellation, and has the step of a pause as its last call. */
     public ProcessEvent cancelled(ProcessCall call) {
-        if (!isJournaled) return nextTurn();
-        var place = state.getJournaled() ? call.getPlace() : state.getCallsCount() - 1;
+        if (nextEngine.isEarlier()) return nextTurn();
+        var place = ProcessEngine.of(state).hasJournal() ? call.getPlace() : state.getCallsCount() - 1;
         return resumed(call.toBuilder().setCancelled(true).setPlace(place));
     }
 
@@ -155,7 +155,7 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
     }
 
     private ProcessEvent nextTurn(ProcessCall ended) {
-        return (isJournaled
+        return (nextEngine.hasJournal()
                         ? event().setContinued(ProcessContinued.newBuilder()
                                 .setTurn(state.getTurn() + 1)
                                 .setCall(ended))

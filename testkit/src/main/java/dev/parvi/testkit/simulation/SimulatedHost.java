@@ -15,6 +15,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -141,8 +142,8 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
     }
 
     @Override
-    public boolean writesJournal() {
-        return node.writesJournal();
+    public ProcessEngine engine() {
+        return node.engine();
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.OwnedTurns;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.ProcessState;
 import java.time.Duration;
@@ -111,8 +112,8 @@ final class SimulatedNode implements ProcessOwner {
     }
 
     @Override
-    public boolean writesJournal() {
-        return loop.now() >= cluster.application().surroundings().journalFromMillis;
+    public ProcessEngine engine() {
+        return loop.now() >= cluster.application().surroundings().journalFromMillis ? ProcessEngine.JOURNAL : ProcessEngine.EARLIER;
     }
 
     void onStopped(EntityCopy copy) {
