@@ -1,26 +1,15 @@
 package dev.parvi.entity;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.entity.util.ShownRevision;
-import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
-import dev.parvi.protobuf.Expiry;
-import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OutcomeRecord;
-import dev.parvi.protobuf.ProcessInfo;
-import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
-import dev.parvi.protobuf.schema.FormerState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Processes the commands of one entity in memory. Keeps the state, the revision and the remembered outcomes; performs no I/O, does not read
- * the clock, and is not thread-safe.
+ * the clock, and is not thread-safe. {@code StateReader} reads stored data, {@code CommandExecution} turns a command into events, and
+ * {@code CheckedCall} calls the entity's code.
  *
  * <p>The events of a {@link Decision.Append} are applied before it is returned: the next command sees their effect, and its events are
  * stored after them. If a write fails, discard the pipeline and recover the entity from the journal. No outcome that depends on the failed
@@ -49,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Not for new applications. Earlier releases have offered it, so it must stay compatible.
  */
 public final class CommandPipeline<S extends Message, E extends Message> {
-    private static final String TOMBSTONE = Tombstone.getDescriptor().getFullName();
+    static final String TOMBSTONE = Tombstone.getDescriptor().getFullName();
 
     private final Entity<S, E> entity;
     private final EntityType<S, E> type;
@@ -98,8 +88,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     /** Restores the entity from a snapshot. Throws {@link Unreplayable} if this release cannot read it. */
     public void restore(SnapshotRecord snapshot) {
-        requireType(type.stateNames(), snapshot.getType(), snapshot.getRevision());
-        var state = parse(type.initialState(), snapshot.getState(), snapshot.getRevision());
+var state = StateReader.stateIn(entity, snapshot);
         version = version.next(state, snapshot.getRevision(), snapshot.getGeneration());
         if (snapshot.getOutcomesForgotten())
             outcomes.restoreForgotten(snapshot.getForgottenKeysList(), snapshot.getRetriedKeysList());
@@ -128,44 +117,10 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (event.hasCheckpoint() ? eventRevision <= revision() : eventRevision != revision() + 1)
             throw new Unreplayable("event " + eventRevision + " follows event " + revision(), null);
         var next =
-                event.hasCheckpoint() ? stateIn(event.getCheckpoint(), eventRevision) : applied(event, eventRevision);
+                event.hasCheckpoint() ? StateReader.stateIn(entity, event.getCheckpoint(), eventRevision) : StateReader.applied(entity, state(), event, eventRevision);
         if (checkpoints != null && eventRevision > revision() + 1) checkpoints.onGap();
         version = version.next(next, eventRevision, event.getGeneration());
         remember(event, eventRevision);
-    }
-
-    private S stateIn(EventCheckpoint checkpoint, long eventRevision) {
-        requireType(type.stateNames(), checkpoint.getType(), eventRevision);
-        var stored = parse(type.initialState(), checkpoint.getState(), eventRevision);
-        var known = checkpoint.getConvertedList();
-        var subject = "the state at revision " + eventRevision;
-        for (var path : known)
-            if (FormerState.has(stored.getDescriptorForType(), path))
-                throw new Unreplayable(
-                        subject + " is from a later release, which has converted its field " + path, null);
-        if (known.containsAll(type.lostFields())) return stored;
-        var rest = ReservedFields.drop(stored);
-        try (var ignored = ContextLoader.of(entity.getClass())) {
-            var converted = entity.convertStored(rest, checkpoint.getState());
-            // The former state no longer has the values that an earlier conversion has moved.
-            for (var field : rest.getAllFields().keySet())
-                if (!known.isEmpty() && !converted.getAllFields().containsKey(field))
-                    throw new IllegalStateException(
-                            "convert has cleared " + field.getName() + ", which an earlier conversion may have set");
-            return converted;
-        } catch (Throwable failure) {
-            throw new Unreplayable(subject + " could not be converted: " + failure, failure);
-        }
-    }
-
-    private S applied(EventRecord event, long eventRevision) {
-        requireType(type.eventNames(), event.getType(), eventRevision);
-        var parsed = parse(type.event(), event.getPayload(), eventRevision);
-        try (var ignored = ContextLoader.of(entity.getClass())) {
-            return entity.apply(state(), parsed);
-        } catch (Throwable failure) {
-            throw new Unreplayable("event " + eventRevision + " could not be applied: " + failure, failure);
-        }
     }
 
     /** Snapshots contain the outcomes in memory, and must not keep replies that are about to be removed. */
@@ -184,19 +139,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var now = command.notBefore().isAfter(clock) ? command.notBefore() : clock;
         var known = outcomes.find(command);
         if (known != null) return new Decision.Answer(recall(command, known));
-        // A client creates an entity by expecting revision 0.
-        var early = version.earlyOutcome(command, isExpired() && command.expectedRevision() == 0, now);
-        if (early != null) return new Decision.Answer(early);
-        if (command.method().isDeletion()) return delete(command, now);
-        if (OwnEvents.isCommand(command)) return appendOwn(command, now);
-        var before = version;
-        try (var ignored = ContextLoader.of(entity.getClass())) {
-            return execute(version.decide(command, now), command, now);
-        } catch (Throwable failure) {
-            // The events are already applied, but will not be stored.
-            if (version != before) throw new IllegalStateException("memory is ahead of the store", failure);
-            return new Decision.Answer(Version.failed(command, failure));
-        }
+return new CommandExecution<>(this, command, now).decide();
     }
 
     /**
@@ -303,157 +246,30 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 .build();
     }
 
-    private <R extends Message> Decision execute(Effect<R> effect, EntityCommand command, Instant now) {
-        return effect.fold(
-                persist -> append(persist, command, now),
-                reply -> new Decision.Answer(version.completed(command, reply)),
-                reject -> new Decision.Answer(reject.rejection()));
-    }
-
-    /** The casts are safe: the effects of an entity contain its own events, and the reply function accepts its own state. */
-    @SuppressWarnings("unchecked")
-    private Decision append(Effect.Persist<?, ?> persist, EntityCommand command, Instant now) {
-        var events = (List<E>) persist.events();
-        if (persist.forgets() && (events.isEmpty() || !type.retention().isDeclared()))
-            return new Decision.Answer(Rejection.of(
-                    Rejection.Code.ENTITY_FAILED,
-                    command.method().name() + " failed: thenForget() needs "
-                            + (events.isEmpty()
-                                    ? "an event"
-                                    : "the option keep of " + type + ", such as keep: \"forever\"")));
-        var next = state();
-        for (var event : events) {
-            var rejection = version.rejectionOfOutput(command, "event", event);
-            if (rejection != null) return new Decision.Answer(rejection);
-            var refusal = Mailbox.refusalOf(command, next, event);
-            if (refusal != null) return new Decision.Answer(refusal);
-            next = entity.apply(next, event);
-        }
-        Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
-        if (reply instanceof Empty) reply = command.method().reply();
-        var rejection = version.rejectionOfReply(command, reply);
-        if (rejection != null) return new Decision.Answer(rejection);
-        if (events.isEmpty())
-            return new Decision.Answer(new CommandOutcome.Completed(version.shownRevision(), reply, false));
-        return persist.forgets()
-                ? append(command, events, ReservedFields.drop(next), ReservedFields.drop(reply), true, now)
-                : append(command, events, next, reply, false, now);
-    }
-
-    private Decision appendOwn(EntityCommand command, Instant now) {
-        var expires = command.request() instanceof Expiry;
-        if (expires && isRunningProcess())
-            return new Decision.Answer(
-                    Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs, and has no timer"));
-        var next = expires ? type.initialState() : state();
-        return append(command, List.of(command.request()), next, Empty.getDefaultInstance(), expires, now);
-    }
-
-    private Decision append(
-            EntityCommand command,
-            List<? extends Message> events,
-            S next,
-            Message reply,
-            boolean forgets,
-            Instant now) {
-        var after = revision() + events.size();
-        // The last revision is left for a deletion.
-        if (!Generations.fits(after + 1, nextGeneration()))
-            return new Decision.Answer(Rejection.of(
-                    Rejection.Code.ENTITY_FAILED,
-                    "an entity of a restored store must have less than a billion events"));
-        var shown = ShownRevision.of(after, nextGeneration()).value();
-        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
-        var isOwn = OwnEvents.isCommand(command);
-        var name = isOwn
-                ? command.request().getDescriptorForType().getFullName()
-                : type.eventNames().get(0);
-        var builders = records(name, events, command, now);
-        var last = builders.get(events.size() - 1);
-        if (outcome != null) last.setOutcome(outcome);
-        // The principal may be what is erased. A retry is recognised by its digest.
-        if (forgets && outcome != null) last.setOutcome(OutcomeRecords.in(last.build()));
-        if (forgets) last.setForgotten(after).clearPrincipal();
-        if (checkpoints != null
-                && (isOwn
-                        || forgets
-                        || revision() > 0 && checkpoints.isDue(type.retention().keep(), now)))
-            last.setCheckpoint(checkpoints
-                    .next()
-                    .setType(type.stateNames().get(0))
-                    .setState(next.toByteString())
-                    .addAllConverted(type.lostFields()));
-        var records = new ArrayList<EventRecord>(events.size());
-        for (var builder : builders) records.add(builder.build());
+    /** Takes the events that a command has just created, and the state after them. */
+    void advance(List<EventRecord> records, S next) {
         var place = revision();
-        version = version.next(next, after, nextGeneration());
+        version = version.next(next, place + records.size(), nextGeneration());
         for (var record : records) remember(record, ++place);
-        return new Decision.Append(records, new CommandOutcome.Completed(shown, reply, false));
-    }
-
-    private boolean isRunningProcess() {
-        return state() instanceof ProcessState process && process.getStatus() == ProcessInfo.Status.RUNNING;
-    }
-
-    private Decision delete(EntityCommand command, Instant now) {
-        var reply = Empty.getDefaultInstance();
-        var after = revision() + 1;
-        var shown = ShownRevision.of(after, nextGeneration()).value();
-        if (revision() == 0)
-            return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
-        if (isRunningProcess())
-            return new Decision.Answer(
-                    Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs; cancel it first"));
-        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
-        var record = records(TOMBSTONE, List.of(Tombstone.getDefaultInstance()), command, now)
-                .get(0);
-        var tombstone = (outcome == null ? record : record.setOutcome(outcome)).build();
-        end(tombstone, after);
-        return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(shown, reply, false));
     }
 
     /** Keeps only the outcome of the deletion, for its retries. */
-    private void end(EventRecord tombstone, long tombstoneRevision) {
+    void end(EventRecord tombstone, long tombstoneRevision) {
         version = version.deleted(tombstoneRevision, tombstone.getGeneration());
         outcomes.clear();
         if (tombstone.hasOutcome()) outcomes.add(OutcomeRecords.in(tombstone));
     }
 
-    private List<EventRecord.Builder> records(
-            String type, List<? extends Message> events, EntityCommand command, Instant now) {
-        var records = new ArrayList<EventRecord.Builder>(events.size());
-        for (var event : events) records.add(record(type, event, command, now));
-        if (namesEvents.getAsBoolean()) records.forEach(new EventNames(command)::addTo);
-        return records;
+    @Nullable Checkpoints checkpoints() {
+        return checkpoints;
     }
 
-    private EventRecord.Builder record(String type, Message event, EntityCommand command, Instant now) {
-        return EventRecord.newBuilder()
-                .setType(type)
-                .setPayload(event.toByteString())
-                .setTimeMillis(now.toEpochMilli())
-                .setMethod(command.method().name())
-                .setPrincipal(command.principal())
-                .setTrace(command.trace())
-                .setGeneration(nextGeneration())
-                .setShortKeys(!this.type.isProcess() && shortensKeys.getAsBoolean())
-                .setForgotten(forgotten());
+    boolean namesEvents() {
+        return namesEvents.getAsBoolean();
     }
 
-    private static void requireType(List<String> expected, String stored, long revision) {
-        if (!expected.contains(stored))
-            throw new Unreplayable(
-                    "revision " + revision + " contains a " + stored + ", but this release expects a "
-                            + String.join(" or ", expected),
-                    null);
-    }
-
-    private static <M extends Message> M parse(M prototype, ByteString bytes, long revision) {
-        try {
-            return MessageBytes.parse(prototype, bytes);
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new Unreplayable("the data at revision " + revision + " cannot be read", damaged);
-        }
+    boolean shortensKeys() {
+        return shortensKeys.getAsBoolean();
     }
 
     /**
@@ -490,96 +306,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */
         public CommandOutcome answer(EntityCommand query, Instant now) {
-            var early = earlyOutcome(query, false, now);
-            if (early != null) return early;
-            try (var ignored = ContextLoader.of(entity.getClass())) {
-                return decide(query, now)
-                        .fold(
-                                persist -> {
-                                    throw new IllegalStateException("a query stores nothing");
-                                },
-                                reply -> completed(query, reply),
-                                ReadEffect.Reject::rejection);
-            } catch (Throwable failure) {
-                return failed(query, failure);
-            }
-        }
-
-        /** Returns the reason to reject or refuse the command without calling the entity's code, or null. */
-        @Nullable
-        CommandOutcome earlyOutcome(EntityCommand command, boolean isAtRevision, Instant now) {
-            if (isDeleted)
-                return Rejection.of(Rejection.Code.DELETED, "the entity was deleted permanently; use another id");
-            if (!isAtRevision
-                    && command.expectedRevision() != EntityCommand.ANY_REVISION
-                    && command.expectedRevision() != shownRevision())
-                return Rejection.of(
-                        Rejection.Code.REVISION_MISMATCH,
-                        "expected revision " + command.expectedRevision() + ", the entity is at " + shownRevision());
-            if (now.isAfter(command.deadline())) return new NotServing("the deadline passed before the command ran");
-            var fault = entity.type().jsonCheck().find(command.request());
-            return fault == null
-                    ? null
-                    : Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, fault.field(), fault.reason());
-        }
-
-        /**
-         * Returns the reason to reject an event or a reply that the entity's code created, or null. If the state already contains a value
-         * without a JSON form, which earlier releases allowed, such values remain allowed: otherwise the entity could not execute any
-         * command.
-         */
-        @Nullable
-        Rejection rejectionOfOutput(EntityCommand command, String kind, Message message) {
-            var check = entity.type().jsonCheck();
-            var fault = check.find(message);
-            if (fault == null || check.find(state) != null) return null;
-            return Rejection.of(
-                    Rejection.Code.ENTITY_FAILED,
-                    command.method().name() + " failed: "
-                            + (fault.field().isEmpty() ? "the" : fault.field() + " in the") + " " + kind + " "
-                            + fault.reason());
-        }
-
-        /** Calls the entity's code, which may throw any exception. */
-        Effect<?> decide(EntityCommand command, Instant now) {
-            var context = new CommandContext(id, shownRevision(), command.principal(), now, command.roles());
-            CommandContext.forgetReads();
-            if (command.request() instanceof InnerQuery)
-                return InnerQueries.answer(command, state, inner -> answer(inner, now));
-            return entity.decide(command.method(), state, command.request(), context);
-        }
-
-        /** Returns the outcome of a command that {@link #decide} has just answered on this thread. */
-        CommandOutcome completed(EntityCommand command, ReadEffect.Reply<?> reply) {
-            var dependsOnContext = command.method().isQuery() && CommandContext.wasRead();
-            var rejection = rejectionOfReply(command, reply.message());
-            return rejection != null
-                    ? rejection
-                    : new CommandOutcome.Completed(shownRevision(), reply.message(), false, dependsOnContext);
-        }
-
-        /** Returns the reason to reject the reply, or null. */
-        @Nullable
-        Rejection rejectionOfReply(EntityCommand command, Message reply) {
-            var rejection = rejectionOfOutput(command, "reply", reply);
-            var bytes = reply.getSerializedSize();
-            if (rejection != null || bytes <= replyBytesMax) return rejection;
-            return Rejection.of(
-                    Rejection.Code.ENTITY_FAILED,
-                    "the reply of " + command.method().name() + " has " + bytes + " bytes, but at most " + replyBytesMax
-                            + " are allowed");
-        }
-
-        static Rejection failed(EntityCommand command, Throwable failure) {
-            var unknown = failure instanceof RuntimeException ? UnknownEnumValue.rejectionOf(command.request()) : null;
-            // A consumer may run a later release than this entity, and its rejection would be final.
-            if (unknown != null && command.origin().sender() != Origin.Sender.CONSUMER) return unknown;
-            return Rejection.causedBy(
-                    failure,
-                    Rejection.Code.ENTITY_FAILED,
-                    command.method().name() + " failed with "
-                            + failure.getClass().getSimpleName());
-        }
+return new CheckedCall<>(this, query, now).answer();
+}
 
         Version<S, E> next(S nextState, long nextRevision, long nextGeneration) {
             return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax, nextGeneration);
