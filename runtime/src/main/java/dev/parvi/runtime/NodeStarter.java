@@ -41,6 +41,7 @@ import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.ShardedEntities;
+import dev.parvi.sharding.SkippedLoads;
 import dev.parvi.traces.Traces;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +138,7 @@ final class NodeStarter {
         var inStore = entry.startMembership(store);
         var generation = new StoreGeneration(store, inStore.admitted()::isDone);
         journal.checkOwnership(generation.awaitedBy(inStore.membership(), checked));
+        journal.presumeNew(SkippedLoads.of(system)::contains);
         var entities = ShardedEntities.start(
                 system,
                 served,

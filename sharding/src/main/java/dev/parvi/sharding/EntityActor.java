@@ -69,6 +69,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final EntityRecovery recovery;
     private final SnapshotSchedule snapshots;
     private final LiveEntity live;
+    private final boolean isPresumedNew;
     private End end = End.FAILED;
     private boolean isStopping;
 
@@ -85,7 +86,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.live = node.onStarted(type, persistenceId, getSelf());
         this.commands = new EntityCommands(this, node, name, live, pipeline);
         this.sequencer = commands.sequencer();
-        if (node.starts().take(persistenceId) && !recovery.isQuarantined()) sequencer.presumeNew();
+        this.isPresumedNew = node.starts().take(persistenceId) && !recovery.isQuarantined();
+        if (isPresumedNew) skippedLoads().add(persistenceId);
+        else skippedLoads().remove(persistenceId);
     }
 
     /** The actor's name is the URL-encoded entity id, as sharding names it. */
@@ -112,6 +115,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void postStop() {
+        if (isPresumedNew) skippedLoads().remove(persistenceId);
         node.onStopped(type, end, live);
         commands.abandonDecided();
         purge.abandon();
@@ -137,7 +141,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public Recovery recovery() {
-        if (sequencer.isUnconfirmed()) return Recovery.create(SnapshotSelectionCriteria.none(), NewProcesses.UNREAD);
+        if (isPresumedNew) return Recovery.create(SnapshotSelectionCriteria.none());
         return recovery.isQuarantined() ? Recovery.none() : Recovery.create();
     }
 
@@ -160,7 +164,16 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
                         .value());
     }
 
+    private SkippedLoads skippedLoads() {
+        return SkippedLoads.of(getContext().getSystem());
+    }
+
     private void onRecovered() {
+        if (isPresumedNew) {
+            skippedLoads().remove(persistenceId);
+            // A journal that skips no loads may have replayed events.
+            if (lastSequenceNr() == 0) sequencer.presumeNew();
+        }
         recovery.onCompleted();
         var nanos = live.onRead(recovery.isQuarantined());
         if (!sequencer.isUnconfirmed()) {
@@ -274,7 +287,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** A stream begins at this revision, so an entity that is only presumed to be new must not report revision 0. */
     private long head() {
-        return sequencer.isUnconfirmed() ? NewProcesses.UNREAD : live.shownRevision();
+        return sequencer.isUnconfirmed() ? HeadWatch.Reply.UNKNOWN : live.shownRevision();
     }
 
     /** Returns false for a process that still runs. Its end may not be stored yet, but a later query waits until it is. */

@@ -15,5 +15,8 @@ record HeadWatch(String type, String id, long beyond, long deadlineMillis, boole
     }
 
     /** The revision of the last event that an entity has stored, as known to its owner. */
-    record Reply(String type, String id, long revision) {}
+    record Reply(String type, String id, long revision) {
+        /** The owner has not read the entity. This is lower than every revision, so the sender asks again. */
+        static final long UNKNOWN = -1;
+    }
 }

@@ -13,9 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * keeps a client that repeats many old requests from slowing down the writes of others.
  */
 public final class NewProcesses {
-    /** The end of a recovery that reads nothing. No entity has this revision. */
-    public static final long UNREAD = -1;
-
     /** Why an entity stops whose start was fenced, or whose first command is no start. */
     public static final NotServing WRONG = new NotServing("the process may have events that this copy has not read");
 

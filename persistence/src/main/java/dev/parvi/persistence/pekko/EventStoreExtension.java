@@ -37,6 +37,7 @@ public final class EventStoreExtension implements Extension {
     private final EventStore view;
     private volatile EntitySnapshots snapshots;
     private volatile Ownership ownership = Ownership.ALWAYS;
+    private volatile Predicate<String> presumedNew = entity -> false;
 
     private EventStoreExtension(ExtendedActorSystem system) {
         settings = PersistenceSettings.from(system.settings().config());
@@ -69,6 +70,15 @@ public final class EventStoreExtension implements Extension {
     /** Loads entities only when this permits it. Call it before the entities start. */
     public void checkOwnership(Ownership ofNode) {
         ownership = ofNode;
+    }
+
+    /** Lets the journal report these entities as empty, without a read. Call it before the entities start. Not for applications. */
+    public void presumeNew(Predicate<String> entities) {
+        presumedNew = entities;
+    }
+
+    boolean isPresumedNew(String entity) {
+        return presumedNew.test(entity);
     }
 
     public Ownership ownership() {

@@ -72,22 +72,7 @@ class JournalPlugin extends AsyncWriteJournal {
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         if (message instanceof JournalProtocol.WriteMessages request) write(request);
-        else if (message instanceof JournalProtocol.ReplayMessages replay
-                && replay.toSequenceNr() == NewProcesses.UNREAD) presumeNew(replay.persistentActor());
         else super.aroundReceive(receive, message);
-    }
-
-    /** The entity's first append is fenced if it has events. It must still wait until no removed node can answer for it. */
-    private void presumeNew(ActorRef entity) {
-        var journal = self();
-        var unused = extension
-                .ownership()
-                .awaitTakeOver()
-                .whenComplete((permitted, failure) -> entity.tell(
-                        failure == null
-                                ? new JournalProtocol.RecoverySuccess(0)
-                                : new JournalProtocol.ReplayMessagesFailure(Failures.cause(failure)),
-                        journal));
     }
 
     @Override
@@ -109,6 +94,8 @@ class JournalPlugin extends AsyncWriteJournal {
     /** An actor may restart while a write of its previous incarnation is in progress. It must see the result of that write. */
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String entity, long from) {
+        // The first append is fenced if the entity has events. It must still wait until no removed node can answer for the entity.
+        if (extension.isPresumedNew(entity)) return ScalaFutures.of(extension.ownership().awaitTakeOver().thenApply(permitted -> 0L));
         var write = unanswered.get(entity);
         if (write == null) return ScalaFutures.of(recover(entity));
         return ScalaFutures.of(write.handle((done, failure) -> entity).thenCompose(this::recover));

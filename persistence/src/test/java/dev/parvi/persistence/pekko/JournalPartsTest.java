@@ -196,6 +196,20 @@ final class JournalPartsTest {
         restarted.expectMsg(new JournalProtocol.RecoverySuccess(9));
     }
 
+    @Test
+    void an_entity_is_reported_as_empty_only_while_it_is_presumed_to_be_new() {
+        new StoreClient(NarrowJournal.real(system)).append(id, 0, "earlier", "stored");
+        var load = new JournalProtocol.ReplayMessages(1, 0, 0, id, actor.getRef());
+
+        EventStoreExtension.of(system).presumeNew(id::equals);
+        journal.tell(load, actor.getRef());
+        actor.expectMsg(new JournalProtocol.RecoverySuccess(0));
+
+        EventStoreExtension.of(system).presumeNew(entity -> false);
+        journal.tell(load, actor.getRef());
+        actor.expectMsg(new JournalProtocol.RecoverySuccess(1));
+    }
+
     /** An actor sends its next request at the first answer. The many loops keep the journal busy with the other answers. */
     @Test
     void a_failure_does_not_overtake_the_answers_to_the_request_before() {
