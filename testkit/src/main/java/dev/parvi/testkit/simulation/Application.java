@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.protobuf.schema.Retention;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -33,12 +34,19 @@ public record Application(
     }
 
     Retention retentionOf(String type) {
-        return surroundings.shortened.getOrDefault(type, entity(type).type().retention());
+        return surroundings.shortened().getOrDefault(type, entity(type).type().retention());
     }
 
     Entity<?, ?> entity(String type) {
         var entity = entities.get(type);
         if (entity == null) throw new IllegalArgumentException("the simulation has no entity of the type " + type);
         return entity;
+    }
+
+    static List<String> consumerNames(String entityType, Collection<EventConsumer<?>> consumers) {
+        return consumers.stream()
+                .filter(consumer -> consumer.type().name().equals(entityType))
+                .map(EventConsumer::name)
+                .toList();
     }
 }

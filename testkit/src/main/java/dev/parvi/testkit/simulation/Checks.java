@@ -191,7 +191,7 @@ final class Checks {
     /** Checks an answer that a node sends. */
     void onAnswered(Pending pending, CommandOutcome outcome, int events) {
         var command = pending.command();
-        if (application.surroundings().hasRoster) requireCurrent(pending, outcome);
+        if (application.surroundings().hasRoster()) requireCurrent(pending, outcome);
         if (outcome instanceof CommandOutcome.Completed completed
                 && !command.method().isQuery()) {
             acknowledged.merge(command.entity(), placeOf(completed), Math::max);

@@ -13,7 +13,6 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes on one store. Each entity and each worker has a node that owns it, but others may believe the same. */
 final class Cluster {
-    private final Run run;
+    private final ClusterHost run;
     private final EventLoop loop;
     private final Network network;
     private final Disk disk;
@@ -46,7 +45,7 @@ final class Cluster {
     private boolean runsConsumers;
     private boolean isEnding;
 
-    Cluster(Run run, Disk disk, Checks checks) {
+    Cluster(ClusterHost run, Disk disk, Checks checks) {
         this.run = run;
         this.loop = run.loop();
         this.network = run.network();
@@ -106,7 +105,7 @@ final class Cluster {
 
     private void leave(SimulatedNode node) {
         loop.after(network.awaited(loop.below(3_000)), () -> {
-            disk.disconnect(node);
+            if (disk instanceof RealStore real) real.disconnect(node);
             end(node);
         });
         var member = node.member();
@@ -312,20 +311,14 @@ final class Cluster {
         return generation;
     }
 
-    static List<String> namesOf(String entityType, Collection<EventConsumer<?>> consumers) {
-        return consumers.stream()
-                .filter(consumer -> consumer.type().name().equals(entityType))
-                .map(EventConsumer::name)
-                .toList();
-    }
 
     List<EventConsumer<?>> lastingConsumers() {
-        return run.releases().lasting();
+        return run.lastingConsumers();
     }
 
     /** Returns whether a delivery may differ from an earlier one, after a new release or a forced purge. */
     boolean mayDiffer() {
-        return run.releases().hasChanged() || checks.hasForcedPurges();
+        return run.hasChangedRelease() || checks.hasForcedPurges();
     }
 
     boolean skipsPolls() {

@@ -10,7 +10,7 @@ package dev.parvi.testkit.simulation;
  */
 record Deployment(boolean hasRoster, boolean storeChecksRoster, boolean sharesFolder, int togetherPercent) {
     static Deployment of(Application application, EventLoop loop) {
-        return application.surroundings().hasRoster
+        return application.surroundings().hasRoster()
                 ? new Deployment(true, loop.chance(50), loop.chance(50), loop.oneOf(0, 50, 100, 100))
                 : new Deployment(false, false, false, loop.oneOf(0, 50, 100));
     }

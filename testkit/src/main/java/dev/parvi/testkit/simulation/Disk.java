@@ -9,7 +9,6 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
-import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import java.nio.charset.StandardCharsets;
@@ -40,8 +39,8 @@ class Disk extends InMemoryStore {
 
     private Roster roster = Roster.NONE;
 
-    /** The member that has last loaded each entity. */
-    private final Map<String, SimulatedNode> loaders = new HashMap<>();
+    /** The id of the member that has last loaded each entity. */
+    private final Map<String, Long> loaders = new HashMap<>();
 
     Disk(EventLoop loop, Network network, int server) {
         this.loop = loop;
@@ -49,21 +48,13 @@ class Disk extends InMemoryStore {
     }
 
     /** On Cassandra, the load of an entity with events fences the appends of its earlier owner. */
-    void onLoaded(String log, SimulatedNode node) {
-        if (isEntity(log) && !history(log).isEmpty() && roster.has(node.id())) loaders.put(log, node);
+    void onLoaded(String log, long node) {
+        if (isEntity(log) && !history(log).isEmpty() && roster.has(node)) loaders.put(log, node);
     }
 
-    boolean isFenced(String log, SimulatedNode writer) {
+    boolean isFenced(String log, long writer) {
         return loaders.getOrDefault(log, writer) != writer;
     }
-
-    /** Returns the store as a node reaches it. */
-    EventStore connect(SimulatedNode node, StoreConnection connection) {
-        return connection.overNetwork();
-    }
-
-    /** Called when a node ends gracefully. */
-    void disconnect(SimulatedNode node) {}
 
     /** Executes the request of a program that blocks, such as a copy. */
     CompletableFuture<?> execute(StoreRequest request) {

@@ -18,7 +18,7 @@ final class EntityCopy extends MemoryEntity {
         super(
                 cluster.application()
                         .surroundings()
-                        .ownedEntities
+                        .ownedEntities()
                         .apply(cluster.application().entity(first.type().name()), node),
                 first.id(),
                 cluster.limits(),
@@ -26,7 +26,7 @@ final class EntityCopy extends MemoryEntity {
         this.node = node;
         this.cluster = cluster;
         pipeline.useGeneration(cluster.generation());
-        pipeline.nameEventsWhile(() -> cluster.application().surroundings().namesEvents);
+        pipeline.nameEventsWhile(() -> cluster.application().surroundings().namesEvents());
     }
 
     static EntityCopy recover(SimulatedNode node, Cluster cluster, EntityCommand first) {

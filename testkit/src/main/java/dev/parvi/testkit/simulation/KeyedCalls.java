@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What another system has executed in one seed, by idempotency key. */
@@ -14,12 +15,14 @@ public final class KeyedCalls {
     private final Map<String, String> executed = new LinkedHashMap<>();
     private final Map<Duration, Integer> limits = new TreeMap<>();
     private final List<Long> arrivals = new ArrayList<>();
-    private @Nullable Run run;
+    private @Nullable Seed current;
 
-    synchronized void begin(Run seed) {
+    private record Seed(EventLoop loop, Network network, IntSupplier replacedNodes) {}
+
+    synchronized void begin(EventLoop loop, Network network, IntSupplier replacedNodes) {
         executed.clear();
         arrivals.clear();
-        run = seed;
+        current = new Seed(loop, network, replacedNodes);
     }
 
     public synchronized void limit(int requests, Duration period) {
@@ -28,7 +31,7 @@ public final class KeyedCalls {
 
     public synchronized void call(String key, String request) {
         executed.putIfAbsent(key, request);
-        var seed = run;
+        var seed = current;
         if (seed == null) return;
         var now = seed.loop().now();
         arrivals.add(now);
@@ -36,7 +39,7 @@ public final class KeyedCalls {
             var count = arrivals.stream()
                     .filter(time -> time > now - period.toMillis())
                     .count();
-            if (count > max * (1L + seed.replacedNodes()))
+            if (count > max * (1L + seed.replacedNodes().getAsInt()))
                 seed.loop().fail("the provider has got " + count + " requests in " + period + ", but accepts " + max);
         });
         if (seed.network().hasOutage()) throw new Network.Fault("the answer of the provider is lost");

@@ -212,7 +212,7 @@ public final class MemoryNode implements EntityClient {
     }
 
     private EntityType<?, ?> typeOf(String entity) {
-        return Objects.requireNonNull(entities.get(Disk.typeOf(entity))).type();
+        return Objects.requireNonNull(entities.get(EntityName.parse(entity).type())).type();
     }
 
     private void settle() {
@@ -241,7 +241,7 @@ public final class MemoryNode implements EntityClient {
         if (known != null) return known;
         var copy =
                 new MemoryEntity(
-                        Objects.requireNonNull(entities.get(Disk.typeOf(entity))),
+                        Objects.requireNonNull(entities.get(EntityName.parse(entity).type())),
                         EntityName.parse(entity).id(),
                         LIMITS,
                         store) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Does what the manual asks of an operator, after a while and through the same unreliable network. Checks that nothing else needs one. */
 final class Operator {
-    private final Run run;
+    private final ClusterHost run;
     private final Cluster cluster;
     private final EventLoop loop;
     private final Disk disk;
@@ -28,7 +28,7 @@ final class Operator {
     private int requests;
     private boolean mayStop;
 
-    Operator(Run run, Cluster cluster) {
+    Operator(ClusterHost run, Cluster cluster) {
         this.run = run;
         this.cluster = cluster;
         this.loop = run.loop();
@@ -42,16 +42,16 @@ final class Operator {
     }
 
     /** Notes which consumers must wait for a reset. A position in a restored database is still good for its held events, and if it is at the beginning. */
-    void expect(Recovery.Resumption resumption) {
-        mayStop = resumption != Recovery.Resumption.POSITIONS;
+    void expect(Resumption resumption) {
+        mayStop = resumption != Resumption.POSITIONS;
         var imported = disk.entities().stream().map(Disk::typeOf).toList();
         for (var consumer : cluster.lastingConsumers()) {
             var stored = Workers.quarters().stream()
                     .map(worker -> disk.position(consumer.name(), worker))
                     .toList();
-            if (resumption == Recovery.Resumption.IMPORTED
+            if (resumption == Resumption.IMPORTED
                     && imported.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
-            else if (resumption == Recovery.Resumption.LOST_CURSORS)
+            else if (resumption == Resumption.LOST_CURSORS)
                 barred.put(consumer.name(), entity -> {
                     var position = stored.get(cluster.workerOf(entity));
                     return !position.getCursor().isEmpty()
@@ -63,7 +63,7 @@ final class Operator {
 
     /** A read model has the rows of lost events. */
     CompletableFuture<Void> rebuildReadModels() {
-        return Futures.inTurn(run.application().surroundings().readModels.entrySet(), model -> {
+        return Futures.inTurn(run.application().surroundings().readModels().entrySet(), model -> {
             model.getValue().run();
             return reset(model.getKey()).thenAccept(done -> {});
         });

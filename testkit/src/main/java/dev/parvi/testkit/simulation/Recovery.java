@@ -43,16 +43,6 @@ final class Recovery {
         this.disasterAt = loop.now() + loop.below(loop.oneOf(1_000, 10_000, 45_000));
     }
 
-    /** What consumers can continue from in the copy. */
-    enum Resumption {
-        /** Their positions. */
-        POSITIONS,
-        /** Only positions at the beginning, and held events. */
-        LOST_CURSORS,
-        /** Nothing until they are reset. */
-        IMPORTED
-    }
-
     /** Blocks until the new cluster has started. */
     void run() {
         // Some servers cannot tell the cursors of another one from their own.
@@ -106,7 +96,7 @@ final class Recovery {
         var time = loop.chance(50) ? cuts.get(0) : loop.oneOf(cuts);
         crash("restores the backup as of " + (time.toEpochMilli() - EventLoop.START_MILLIS) / 1000.0);
         var result = copier.insist(() -> new Restore(target, place, SILENT, copier).run(time));
-        run.application().surroundings().afterRestore.accept(new StoreAdapter(disk), result);
+        run.application().surroundings().afterRestore().accept(new StoreAdapter(disk), result);
         moveToCut(disk, Resumption.POSITIONS);
     }
 
@@ -179,7 +169,7 @@ final class Recovery {
             throw new AssertionError("the copy has revision " + foreign.revision() + " of " + foreign.log()
                     + ", which its source never had");
         var cluster = new Cluster(run, disk, old.checks().forCopy(disk, earliest, latest));
-        run.application().surroundings().onCopy.accept(new LostCommands.Pair(old.disk(), disk));
+        run.application().surroundings().onCopy().accept(new LostCommands.Pair(old.disk(), disk));
         run.moveTo(cluster);
         cluster.operator().expect(resumption);
         var isLossy = earliest != Long.MAX_VALUE;

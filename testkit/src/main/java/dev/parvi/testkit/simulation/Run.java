@@ -1,13 +1,15 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EventConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One seed: the set-up, a time of clients, faults and operations, and then the time in which everything must come to rest. */
-final class Run {
+final class Run implements ClusterHost {
     /** Longer than the longest pause between two attempts, counted after the horizon. */
     private static final Duration REST_WITHIN = Duration.ofMinutes(30);
 
@@ -46,7 +48,7 @@ final class Run {
         skipsPolls = !loop.chance(1);
         deployment = Deployment.of(application, loop);
         releases = new Releases(this);
-        var disk = application.surroundings().firstStore.apply(loop, network);
+        var disk = application.surroundings().firstStore().apply(loop, network);
         cluster = new Cluster(this, disk, new Checks(loop, disk, application));
         clients = new Clients(this);
     }
@@ -60,9 +62,9 @@ final class Run {
     /** @param plan adds the actions and faults to the loop, after the set-up */
     @Nullable
     AssertionError execute(Runnable plan) {
-        application.surroundings().onSeed.accept(loop);
-        application.surroundings().providers.forEach(provider -> provider.begin(this));
-        application.surroundings().readModels.values().forEach(Runnable::run);
+        application.surroundings().onSeed().accept(loop);
+        application.surroundings().providers().forEach(provider -> provider.begin(loop, network, () -> nodes - size));
+        application.surroundings().readModels().values().forEach(Runnable::run);
         moveTo(cluster);
         cluster.resume();
         loop.after(100, () -> {
@@ -97,11 +99,11 @@ final class Run {
             loop.after(moment.get(), () -> {
                 if (!cluster.nodes().isEmpty()) fault(loop.oneOf(cluster.nodes()));
             });
-        if (loop.chance(application.surroundings().recoveryPercent))
+        if (loop.chance(application.surroundings().recoveryPercent()))
             loop.after(loop.chance(30) ? loop.below(length) / 4 : moment.get(), this::recover);
         if (loop.chance(20)) loop.after(moment.get(), this::reset);
         if (!application.nextRelease().isEmpty() && loop.chance(30)) loop.after(moment.get(), releases::update);
-        if (application.surroundings().forcesPurges && loop.chance(30))
+        if (application.surroundings().forcesPurges() && loop.chance(30))
             loop.after(moment.get(), () -> cluster.operator().forcePurges());
         loop.after(moment.get(), () -> follower.read(cluster));
         calmAt = loop.now() + network.awaited(length + 15_000);
@@ -114,12 +116,14 @@ final class Run {
     }
 
     /** Some faults hit the node that has just stored something. */
-    void onStored(SimulatedNode node) {
+    @Override
+    public void onStored(SimulatedNode node) {
         if (network.isFaulty() && loop.chance(aimedPercent)) loop.after(loop.below(10), () -> fault(node));
     }
 
     /** Others hit the node that has set a timer, around its time. */
-    void onTimer(SimulatedNode node, long delay) {
+    @Override
+    public void onTimer(SimulatedNode node, long delay) {
         if (!network.isFaulty()) return;
         while (loop.chance(aimedPercent * 10)) loop.after(delay - loop.below(loop.oneOf(30, 3_000)), () -> fault(node));
     }
@@ -213,25 +217,34 @@ final class Run {
         loop.trace(() -> "everything is at rest");
         var result = cluster.checks().atEnd(releases.lasting(), releases.gone(), horizonMillis());
 
-        application.surroundings().providers.forEach(KeyedCalls::requireOnce);
+        application.surroundings().providers().forEach(KeyedCalls::requireOnce);
         application.invariant().accept(result);
         follower.requireAll(cluster);
         loop.end();
     }
 
-    SimulatedNode newNode(Cluster of) {
+    @Override
+    public SimulatedNode newNode(Cluster of) {
         return new SimulatedNode(++nodes, of, releases.current());
     }
 
-    int replacedNodes() {
-        return nodes - size;
+    @Override
+    public List<EventConsumer<?>> lastingConsumers() {
+        return releases.lasting();
     }
 
-    int size() {
+    @Override
+    public boolean hasChangedRelease() {
+        return releases.hasChanged();
+    }
+
+    @Override
+    public int size() {
         return size;
     }
 
-    Deployment deployment() {
+    @Override
+    public Deployment deployment() {
         return deployment;
     }
 
@@ -239,11 +252,13 @@ final class Run {
         return releases;
     }
 
-    long horizonMillis() {
+    @Override
+    public long horizonMillis() {
         return EventLoop.START_MILLIS + calmAt + application.horizon().toMillis();
     }
 
-    boolean skipsPolls() {
+    @Override
+    public boolean skipsPolls() {
         return skipsPolls;
     }
 
@@ -255,23 +270,28 @@ final class Run {
         return cluster;
     }
 
-    Application application() {
+    @Override
+    public Application application() {
         return application;
     }
 
-    CommandPipeline.Limits limits() {
+    @Override
+    public CommandPipeline.Limits limits() {
         return limits;
     }
 
-    ConsumerThreads threads() {
+    @Override
+    public ConsumerThreads threads() {
         return threads;
     }
 
-    EventLoop loop() {
+    @Override
+    public EventLoop loop() {
         return loop;
     }
 
-    Network network() {
+    @Override
+    public Network network() {
         return network;
     }
 }

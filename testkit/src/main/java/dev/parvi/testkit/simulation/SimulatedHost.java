@@ -86,7 +86,7 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public List<String> consumers() {
-        return Cluster.namesOf(type, node.consumers());
+        return Application.consumerNames(type, node.consumers());
     }
 
     @Override
@@ -132,7 +132,7 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public Duration lengthOf(String step) {
-        return cluster.application().surroundings().stepLengths.getOrDefault(step, Duration.ZERO);
+        return cluster.application().surroundings().stepLengths().getOrDefault(step, Duration.ZERO);
     }
 
     /** Two releases may give the same lambda other settings. */
@@ -169,7 +169,7 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public void onUnsettled(String sentence) {
-        cluster.application().surroundings().unsettled.report(sentence, loop::fail);
+        cluster.application().surroundings().unsettled().report(sentence, loop::fail);
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One process, with its clock, its release and its copies of entities. */
-final class SimulatedNode implements ProcessOwner {
+final class SimulatedNode implements ProcessOwner, SenderClock {
     private final String name;
     private final long id;
     private final EventLoop loop;
@@ -57,8 +57,8 @@ final class SimulatedNode implements ProcessOwner {
         this.cluster = cluster;
         this.consumers = consumers;
         var connection = new StoreConnection(this, cluster).store();
-        this.store = cluster.application().surroundings().workerStores.apply(connection);
-        this.entityStore = cluster.application().surroundings().entityStores.apply(connection);
+        this.store = cluster.application().surroundings().workerStores().apply(connection);
+        this.entityStore = cluster.application().surroundings().entityStores().apply(connection);
     }
 
     /** Runs a task on this node: after its pause, and never after its crash. */
@@ -113,7 +113,7 @@ final class SimulatedNode implements ProcessOwner {
 
     @Override
     public ProcessEngine engine() {
-        return loop.now() >= cluster.application().surroundings().journalFromMillis ? ProcessEngine.JOURNAL : ProcessEngine.EARLIER;
+        return loop.now() >= cluster.application().surroundings().journalFromMillis() ? ProcessEngine.JOURNAL : ProcessEngine.EARLIER;
     }
 
     void onStopped(EntityCopy copy) {
@@ -127,7 +127,7 @@ final class SimulatedNode implements ProcessOwner {
     Member startMember(Quorums quorums) {
         var started = new Member(this, cluster, quorums);
         member = started;
-        ownership = cluster.application().surroundings().ownerships.apply(started);
+        ownership = cluster.application().surroundings().ownerships().apply(started);
         return started;
     }
 
@@ -171,12 +171,14 @@ final class SimulatedNode implements ProcessOwner {
     }
 
     /** Returns the time on this node's clock. */
-    long millis() {
+    @Override
+    public long millis() {
         return EventLoop.START_MILLIS + loop.now() + clockError;
     }
 
     /** Returns a time of the loop before which this node's clock has never shown these milliseconds. */
-    long earliestTimeOf(long millis) {
+    @Override
+    public long earliestTimeOf(long millis) {
         return millis - EventLoop.START_MILLIS - clockErrorMax;
     }
 

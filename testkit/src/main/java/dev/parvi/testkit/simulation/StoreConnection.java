@@ -34,10 +34,10 @@ final class StoreConnection {
     }
 
     DeliveryStore store() {
-        return new StoreAdapter(disk.connect(node, this));
+        return new StoreAdapter(disk instanceof RealStore real ? real.connect(node, this) : overNetwork());
     }
 
-    EventStore overNetwork() {
+    private EventStore overNetwork() {
         return StoreRequest.storeOf(disk, loop.chance(cluster.deployment().togetherPercent()), this::send);
     }
 
@@ -94,7 +94,7 @@ final class StoreConnection {
 
     private CompletableFuture<?> executeAsMember(StoreRequest request) {
         var append = request.append();
-        var isFenced = append != null && disk.isFenced(append.entity(), node);
+        var isFenced = append != null && disk.isFenced(append.entity(), node.id());
         return node.member() != null
                         && (cluster.deployment().storeChecksRoster() || isFenced)
                         && !disk.roster().has(node.id())
@@ -103,7 +103,7 @@ final class StoreConnection {
     }
 
     private CompletableFuture<?> execute(StoreRequest request) {
-        if (request.is("recover")) disk.onLoaded(request.argument(0), node);
+        if (request.is("recover")) disk.onLoaded(request.argument(0), node.id());
         if (request.is("deleteTo")) beforeErasure(request.argument(0), request.argument(1));
         var append = request.append();
         var before = append == null ? 0 : disk.history(append.entity()).size();

@@ -23,27 +23,27 @@ import java.util.function.UnaryOperator;
 
 /** The systems around an {@link Application}, and the parts of Parvi that a test of the simulation has broken. It must not change during a run. */
 public final class Surroundings {
-    final List<KeyedCalls> providers = new ArrayList<>();
+    private final List<KeyedCalls> providers = new ArrayList<>();
 
     /** By the name of its consumer, what empties a read model. */
-    final Map<String, Runnable> readModels = new LinkedHashMap<>();
+    private final Map<String, Runnable> readModels = new LinkedHashMap<>();
 
-    final Map<String, Retention> shortened = new HashMap<>();
-    final Map<String, Duration> stepLengths = new HashMap<>();
-    final UnsettledReports unsettled = new UnsettledReports();
-    int recoveryPercent = 25;
-    long journalFromMillis;
-    boolean forcesPurges;
-    boolean hasRoster = true;
-    boolean namesEvents = true;
-    BiFunction<EventLoop, Network, Disk> firstStore = (loop, network) -> new Disk(loop, network, 0);
-    UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
-    UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
-    UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
-    BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
-    BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities = ProcessEntity::ownedBy;
-    Consumer<EventLoop> onSeed = loop -> {};
-    Consumer<LostCommands.Pair> onCopy = stores -> {};
+    private final Map<String, Retention> shortened = new HashMap<>();
+    private final Map<String, Duration> stepLengths = new HashMap<>();
+    private final UnsettledReports unsettled = new UnsettledReports();
+    private int recoveryPercent = 25;
+    private long journalFromMillis;
+    private boolean forcesPurges;
+    private boolean hasRoster = true;
+    private boolean namesEvents = true;
+    private BiFunction<EventLoop, Network, Disk> firstStore = (loop, network) -> new Disk(loop, network, 0);
+    private UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
+    private UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
+    private UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
+    private BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
+    private BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities = ProcessEntity::ownedBy;
+    private Consumer<EventLoop> onSeed = loop -> {};
+    private Consumer<LostCommands.Pair> onCopy = stores -> {};
 
     public void addProvider(KeyedCalls provider) {
         providers.add(provider);
@@ -115,5 +115,82 @@ public final class Surroundings {
     /** Adds a last step to each restore of a backup. */
     public void extendRestores(BiConsumer<Logs, Restore.Result> step) {
         afterRestore = step;
+    }
+
+    /** Replaces the store with which each seed begins. */
+    public void replaceFirstStore(BiFunction<EventLoop, Network, Disk> store) {
+        firstStore = store;
+    }
+
+    List<KeyedCalls> providers() {
+        return providers;
+    }
+
+    Map<String, Runnable> readModels() {
+        return readModels;
+    }
+
+    Map<String, Retention> shortened() {
+        return shortened;
+    }
+
+    Map<String, Duration> stepLengths() {
+        return stepLengths;
+    }
+
+    UnsettledReports unsettled() {
+        return unsettled;
+    }
+
+    int recoveryPercent() {
+        return recoveryPercent;
+    }
+
+    long journalFromMillis() {
+        return journalFromMillis;
+    }
+
+    boolean forcesPurges() {
+        return forcesPurges;
+    }
+
+    boolean hasRoster() {
+        return hasRoster;
+    }
+
+    boolean namesEvents() {
+        return namesEvents;
+    }
+
+    BiFunction<EventLoop, Network, Disk> firstStore() {
+        return firstStore;
+    }
+
+    UnaryOperator<DeliveryStore> entityStores() {
+        return entityStores;
+    }
+
+    UnaryOperator<DeliveryStore> workerStores() {
+        return workerStores;
+    }
+
+    UnaryOperator<Ownership> ownerships() {
+        return ownerships;
+    }
+
+    BiConsumer<Logs, Restore.Result> afterRestore() {
+        return afterRestore;
+    }
+
+    BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities() {
+        return ownedEntities;
+    }
+
+    Consumer<EventLoop> onSeed() {
+        return onSeed;
+    }
+
+    Consumer<LostCommands.Pair> onCopy() {
+        return onCopy;
     }
 }

@@ -101,7 +101,7 @@ final class TimerChecks {
         exempt.add(entity);
     }
 
-    void onSent(EntityCommand command, SimulatedNode sender) {
+    void onSent(EntityCommand command, SenderClock sender) {
         var millis = command.notBefore().toEpochMilli();
         if (sender.millis() < millis)
             loop.fail(
@@ -126,7 +126,7 @@ final class TimerChecks {
         planned.forEach((key, timer) -> {
             var entity = timer.by.entity();
             if (exempt.contains(entity)
-                    || !Cluster.namesOf(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
+                    || !Application.consumerNames(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
             var cancelledBy = cancellation(timer);
             sent.forEach((each, due) -> {
                 if (isOf(key, each) && cancelledBy <= disk.headBefore(entity, due))

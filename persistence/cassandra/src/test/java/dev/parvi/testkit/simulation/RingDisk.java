@@ -31,7 +31,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each simulated node the real Cassandra store on a simulated ring, and records for the checks each event that anyone is shown. */
-public final class RingDisk extends Disk {
+public final class RingDisk extends Disk implements RealStore {
     private final EventLoop loop;
     private final Network network;
     private final SimulatedRing ring;
@@ -62,11 +62,11 @@ public final class RingDisk extends Disk {
     }
 
     public static Consumer<Surroundings> with(Flaw flaw) {
-        return parts -> parts.firstStore = (loop, network) -> new RingDisk(loop, network, flaw);
+        return parts -> parts.replaceFirstStore((loop, network) -> new RingDisk(loop, network, flaw));
     }
 
     @Override
-    EventStore connect(SimulatedNode node, StoreConnection connection) {
+    public EventStore connect(SimulatedNode node, StoreConnection connection) {
         if (console == null) console = connection;
         var store = open.computeIfAbsent(node, this::openFor);
         return StoreRequest.storeOf(store, false, request -> {
@@ -111,7 +111,7 @@ public final class RingDisk extends Disk {
     }
 
     @Override
-    void disconnect(SimulatedNode node) {
+    public void disconnect(SimulatedNode node) {
         if (!node.hasCrashed()) Objects.requireNonNull(open.get(node)).close();
     }
 
