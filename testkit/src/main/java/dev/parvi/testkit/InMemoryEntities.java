@@ -8,7 +8,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.testkit.simulation.MemoryNode;
+import dev.parvi.testkit.simulation.memory.MemoryNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package dev.parvi.testkit;
 
-import dev.parvi.testkit.simulation.KeyedCalls;
+import dev.parvi.testkit.simulation.application.KeyedCalls;
 import java.time.Duration;
 import java.util.List;
 

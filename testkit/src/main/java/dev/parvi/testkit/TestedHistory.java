@@ -13,7 +13,7 @@ import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
-import dev.parvi.testkit.simulation.MemoryNode;
+import dev.parvi.testkit.simulation.memory.MemoryNode;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;

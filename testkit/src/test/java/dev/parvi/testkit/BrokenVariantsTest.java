@@ -16,7 +16,7 @@ import dev.parvi.protobuf.StepResult;
 import dev.parvi.testkit.shop.ChanceSteps;
 import dev.parvi.testkit.shop.OrderSteps;
 import dev.parvi.testkit.shop.Shop;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

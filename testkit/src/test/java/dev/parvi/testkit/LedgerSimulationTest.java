@@ -8,7 +8,7 @@ import dev.parvi.process.Task;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.testkit.ledger.BrokenProcesses;
 import dev.parvi.testkit.ledger.Market;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -9,7 +9,7 @@ import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.Tombstone;
 import dev.parvi.testkit.club.Club;
 import dev.parvi.testkit.shop.Shop;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;

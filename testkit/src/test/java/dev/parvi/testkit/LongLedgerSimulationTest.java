@@ -1,7 +1,7 @@
 package dev.parvi.testkit;
 
 import dev.parvi.testkit.ledger.Market;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -21,7 +21,7 @@ import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.errands.JarEntity;
 import dev.parvi.testkit.errands.JarEvent;
 import dev.parvi.testkit.errands.Note;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.purses.Purses;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;

@@ -11,7 +11,7 @@ import dev.parvi.testkit.shop.OrderSteps;
 import dev.parvi.testkit.shop.Placed;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.shop.WalletEntity;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {

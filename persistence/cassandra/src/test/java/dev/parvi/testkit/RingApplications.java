@@ -5,7 +5,7 @@ import dev.parvi.testkit.club.Club;
 import dev.parvi.testkit.purses.Purses;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.simulation.RingDisk;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 
 /** The applications of the testkit's simulations, on the Cassandra store. */
 public enum RingApplications {

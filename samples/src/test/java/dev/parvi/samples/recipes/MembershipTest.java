@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Empty;
 import dev.parvi.testkit.InMemoryEntities;
-import dev.parvi.testkit.simulation.MemoryNode;
+import dev.parvi.testkit.simulation.memory.MemoryNode;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;

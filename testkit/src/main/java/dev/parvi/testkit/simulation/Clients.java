@@ -8,6 +8,8 @@ import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.testkit.simulation.checks.Lines;
+import dev.parvi.testkit.simulation.nodes.SimulatedNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,10 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.copy.CopyHost;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.testkit.simulation.loop.EventLoop;
+import dev.parvi.testkit.simulation.loop.Network;
+import dev.parvi.testkit.simulation.store.Disk;
+import dev.parvi.testkit.simulation.store.StoreRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;

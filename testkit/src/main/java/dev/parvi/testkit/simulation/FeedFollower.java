@@ -4,6 +4,7 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreName;
+import dev.parvi.testkit.simulation.nodes.Cluster;
 import java.util.HashSet;
 import java.util.Set;
 

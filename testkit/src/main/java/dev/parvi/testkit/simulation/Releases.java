@@ -3,6 +3,8 @@ package dev.parvi.testkit.simulation;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.testkit.simulation.application.Application;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -2,6 +2,17 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.testkit.simulation.application.Application;
+import dev.parvi.testkit.simulation.application.KeyedCalls;
+import dev.parvi.testkit.simulation.checks.Checks;
+import dev.parvi.testkit.simulation.loop.ConsumerThreads;
+import dev.parvi.testkit.simulation.loop.EventLoop;
+import dev.parvi.testkit.simulation.loop.Network;
+import dev.parvi.testkit.simulation.nodes.Cluster;
+import dev.parvi.testkit.simulation.nodes.ClusterHost;
+import dev.parvi.testkit.simulation.nodes.Deployment;
+import dev.parvi.testkit.simulation.nodes.Removals;
+import dev.parvi.testkit.simulation.nodes.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

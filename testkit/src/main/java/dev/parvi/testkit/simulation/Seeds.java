@@ -1,5 +1,8 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.testkit.simulation.application.Application;
+import dev.parvi.testkit.simulation.loop.ConsumerThreads;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,17 @@
 /**
  * The parts of {@link dev.parvi.testkit.Simulation}, and the {@code MemoryNode} of the other tests. Not for applications.
  *
+ * <p>This package runs seeds: it plans clients, faults, updates and recoveries. Each of its sub-packages uses only earlier ones in this list:
+ *
+ * <ul>
+ *   <li>{@code loop}: virtual time, random numbers, threads and the faults of messages
+ *   <li>{@code memory}: one node without faults for the other tests, and the parts that simulated nodes share with it
+ *   <li>{@code store}: the simulated store, with its requests and its feed
+ *   <li>{@code application}: the application under test, the systems around it, and the result of a run
+ *   <li>{@code checks}: the checks of the guarantees, and the lines of traces
+ *   <li>{@code nodes}: the simulated cluster, with its nodes, entities, workers and operator
+ * </ul>
+ *
  * <p>A {@code Run} executes one seed on an {@code EventLoop}, which is the only source of time and of random numbers. The rules under test are those
  * of nodes: an {@code EntityCopy} runs a {@link dev.parvi.core.outcomes.Sequencer}, a {@code WorkerCopy} runs a {@link dev.parvi.core.workers.Worker}
  * or a {@link dev.parvi.core.removal.Purger}, a {@code Member} runs a {@link dev.parvi.core.ownership.StoreMembership}, and a {@code Recovery} runs an

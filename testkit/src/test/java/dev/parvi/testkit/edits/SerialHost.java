@@ -28,7 +28,7 @@ import dev.parvi.testkit.errands.ErrandEntity;
 import dev.parvi.testkit.errands.Jar;
 import dev.parvi.testkit.errands.JarEvent;
 import dev.parvi.testkit.errands.Note;
-import dev.parvi.testkit.simulation.MemoryNode;
+import dev.parvi.testkit.simulation.memory.MemoryNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

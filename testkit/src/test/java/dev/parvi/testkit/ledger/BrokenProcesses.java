@@ -14,7 +14,7 @@ import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.testkit.errands.Note;
-import dev.parvi.testkit.simulation.Surroundings;
+import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;

@@ -4,7 +4,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.RetryAfter;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.StepOutcome;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -18,6 +18,14 @@ import dev.parvi.persistence.cassandra.simulation.Flaw;
 import dev.parvi.persistence.cassandra.simulation.RingClient;
 import dev.parvi.persistence.cassandra.simulation.RingStores;
 import dev.parvi.persistence.cassandra.simulation.SimulatedRing;
+import dev.parvi.testkit.simulation.application.Surroundings;
+import dev.parvi.testkit.simulation.loop.EventLoop;
+import dev.parvi.testkit.simulation.loop.Network;
+import dev.parvi.testkit.simulation.nodes.RealStore;
+import dev.parvi.testkit.simulation.nodes.SimulatedNode;
+import dev.parvi.testkit.simulation.nodes.StoreConnection;
+import dev.parvi.testkit.simulation.store.Disk;
+import dev.parvi.testkit.simulation.store.StoreRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +125,7 @@ public final class RingDisk extends Disk implements RealStore {
 
     /** Repeats the request in virtual time. The copies would pause in real time. */
     @Override
-    CompletableFuture<?> execute(StoreRequest request) {
+    public CompletableFuture<?> execute(StoreRequest request) {
         while (true) {
             var result = loop.await(send(request, outside, console()));
             if (!(Failures.of(result) instanceof Network.Fault)) return result;
@@ -185,7 +193,7 @@ public final class RingDisk extends Disk implements RealStore {
     }
 
     @Override
-    long erased(String log) {
+    public long erased(String log) {
         if (deleting.containsKey(log)) {
             var deleted = ring.peekDeleted(log);
             var unused = deleteTo(log, deleted);
@@ -195,7 +203,7 @@ public final class RingDisk extends Disk implements RealStore {
     }
 
     @Override
-    boolean isAtEnd(int worker, String type, String cursor) {
+    public boolean isAtEnd(int worker, String type, String cursor) {
         if (!cursor.startsWith("epoch:")) return false;
         var current = ring.peek("SELECT current FROM parvi.feed_epoch WHERE feed = 0")
                 .get(0)
@@ -214,7 +222,7 @@ public final class RingDisk extends Disk implements RealStore {
     }
 
     @Override
-    List<Schedule.Timer> timersOf(String owner) {
+    public List<Schedule.Timer> timersOf(String owner) {
         var timers = new ArrayList<Schedule.Timer>();
         for (var due : ring.peek("SELECT entity, name, revision, time FROM parvi.timer_time WHERE owner = ?", owner))
             for (var set : ring.peek(
@@ -233,12 +241,12 @@ public final class RingDisk extends Disk implements RealStore {
     }
 
     @Override
-    void disturb() {
+    public void disturb() {
         ring.disturb();
     }
 
     @Override
-    boolean hasReplica() {
+    public boolean hasReplica() {
         return false;
     }
 

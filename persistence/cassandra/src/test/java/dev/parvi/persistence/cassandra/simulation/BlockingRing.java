@@ -5,7 +5,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.cassandra.FailingWriter;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.simulation.Ledger.Place;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.persistence.EventStore;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.concurrent.CompletableFuture;
 
 /** Takes a mechanism out of the store at its seam, to show that the simulation notices. */

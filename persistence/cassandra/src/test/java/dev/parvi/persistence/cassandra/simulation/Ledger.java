@@ -5,7 +5,7 @@ import dev.parvi.core.lists.ListEntry;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra.simulation;
 
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

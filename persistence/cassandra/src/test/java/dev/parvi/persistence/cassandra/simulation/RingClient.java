@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra.simulation;
 
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 
 /** A process that uses the ring. By default, it never pauses or crashes, and its clock is right. */
 public class RingClient {

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra.simulation;
 
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.function.BooleanSupplier;
 
 /** Decides what happens to each message of the ring. Each seed has its own rates. */

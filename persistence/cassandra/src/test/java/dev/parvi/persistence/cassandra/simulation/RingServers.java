@@ -2,7 +2,7 @@ package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.persistence.cassandra.ring.RingSource;
 import dev.parvi.persistence.cassandra.ring.Topology;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

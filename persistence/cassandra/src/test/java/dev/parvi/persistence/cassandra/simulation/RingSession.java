@@ -13,7 +13,7 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.internal.core.cql.DefaultColumnDefinitions;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
 import dev.parvi.persistence.cassandra.ring.RingRecords;
 import dev.parvi.persistence.cassandra.ring.RingWatch;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.testkit.simulation.EventLoop;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

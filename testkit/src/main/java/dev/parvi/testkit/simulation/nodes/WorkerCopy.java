@@ -1,0 +1,177 @@
+package dev.parvi.testkit.simulation.nodes;
+
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerLoop;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.core.workers.Worker;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.testkit.simulation.checks.Lines;
+import dev.parvi.testkit.simulation.loop.Network;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One live copy of a worker.
+ *
+ * <p>An idle worker polls ten times a second, which would be most of a run. It is therefore called the later the longer it has been idle, as on a
+ * busy node, until {@link #alert} announces work.
+ */
+final class WorkerCopy extends SimulatedHost {
+    private static final int IDLE_FACTOR = 4;
+    private static final int IDLE_MILLIS_MAX = 60_000;
+
+    private final String name;
+
+    private final int number;
+    private final int deliveriesMax;
+    private final int hintsPercent;
+    private final WorkerLoop worker;
+
+    private boolean isWoken;
+
+    /** The time of the call that is planned; calls that were planned for other times do nothing. */
+    private long plannedAt = Tick.NEVER;
+
+    /** @param consumer null for the purger of the type */
+    WorkerCopy(SimulatedNode node, Cluster cluster, String type, @Nullable EventConsumer<?> consumer, int number) {
+        super(node, cluster, type);
+        this.name = consumer == null ? Purger.nameOf(type) : consumer.name();
+
+        this.number = number;
+        this.deliveriesMax = loop.oneOf(2, 16);
+        this.hintsPercent = loop.oneOf(0, 50, 100);
+        this.worker = consumer == null
+                ? new Purger(type, number, this)
+                : new Worker(new ObservedConsumer<>(consumer, node, cluster), number, this);
+        loop.trace(() -> this + " starts");
+        alert();
+    }
+
+    void alert() {
+        activeAt = loop.now();
+        wake();
+    }
+
+    /** Hints get lost, and may be late or repeated. */
+    void hint(Map<String, Long> revisions) {
+        if (hintsPercent > 0 && loop.chance(hintsPercent)) worker.hint(revisions, new Tick(node.millis(), loop.now()));
+        alert();
+    }
+
+    @Override
+    public boolean getsAllHints() {
+        return hintsPercent > 0;
+    }
+
+    void stop() {
+        loop.trace(() -> this + " is asked to stop");
+        worker.stop();
+        alert();
+    }
+
+    /** Lets the deliveries of a crashed node reach their time limit, so that no thread waits for them for ever. */
+    void releaseThreads() {
+        worker.stop();
+        worker.advance(new Tick(node.millis(), loop.now() + Duration.ofDays(1).toMillis()));
+    }
+
+    boolean hasTasks() {
+        return worker.hasTasks();
+    }
+
+    boolean hasEnded() {
+        return worker.hasEnded() || node.hasCrashed();
+    }
+
+    /** Consumers that block call it on their threads, while the loop waits for them. */
+    @Override
+    public synchronized void wake() {
+        if (!cluster.threads().isOurs())
+            loop.fail(name + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
+        else if (!isWoken) node.after(0, this::advance);
+        isWoken = true;
+    }
+
+    private void advance() {
+        if (worker.hasEnded()) return;
+        if (!node.hasStarted()) {
+            isWoken = false;
+            return;
+        }
+        var now = new Tick(node.millis(), loop.now());
+        long next;
+        do {
+            loop.countStep();
+            isWoken = false;
+            next = worker.advance(now);
+        } while (next <= now.uptime() && !worker.hasEnded());
+        if (next == Tick.NEVER) return;
+        var at = cluster.skipsPolls()
+                ? Math.max(next, now.uptime() + Math.min((now.uptime() - activeAt) * IDLE_FACTOR, IDLE_MILLIS_MAX))
+                : next;
+        if (at >= plannedAt) return;
+        plannedAt = at;
+        loop.after(at - now.uptime(), () -> {
+            if (plannedAt != at) return;
+            plannedAt = Tick.NEVER;
+            wake();
+        });
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return deliveriesMax;
+    }
+
+    @Override
+    public void onHandledEarly() {
+        loop.trace(() -> this + " has handled an event before the feed");
+    }
+
+    @Override
+    public void onFailed(HeldEntity held, Throwable failure) {
+        loop.trace(() -> this + " holds " + held.getEntity() + " at " + held.getRevision() + ": " + failure);
+    }
+
+    @Override
+    public Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
+        loop.trace(() -> this + " sends the timer " + Lines.of(command));
+        cluster.checks().timers().onSent(command, node);
+        return Activity.within(command.trace());
+    }
+
+    @Override
+    public void warn(String sentence) {
+        activeAt = loop.now();
+        loop.trace(() -> this + " " + sentence);
+        if (sentence.startsWith("failed")
+                && !sentence.contains(Network.Fault.PREFIX)
+                && !sentence.contains("another worker")) loop.fail(this + " " + sentence);
+    }
+
+    SimulatedNode node() {
+        return node;
+    }
+
+    String name() {
+        return name;
+    }
+
+    String type() {
+        return type;
+    }
+
+    int number() {
+        return number;
+    }
+
+    @Override
+    public String toString() {
+        return node + " " + name + "/" + number;
+    }
+}
