@@ -96,7 +96,7 @@ final class CommandExecution<S extends Message, E extends Message> {
         return append(List.of(command.request()), next, Empty.getDefaultInstance(), expires);
     }
 
-private Decision append(List<? extends Message> events, S next, Message reply, boolean forgets) {
+    private Decision append(List<? extends Message> events, S next, Message reply, boolean forgets) {
         var after = before.revision() + events.size();
         // The last revision is left for a deletion.
         if (!Generations.fits(after + 1, pipeline.nextGeneration()))
@@ -116,10 +116,11 @@ private Decision append(List<? extends Message> events, S next, Message reply, b
         if (forgets && outcome != null) last.setOutcome(OutcomeRecords.in(last.build()));
         if (forgets) last.setForgotten(after).clearPrincipal();
         var checkpoints = pipeline.checkpoints();
-if (checkpoints != null
+        if (checkpoints != null
                 && (isOwn
                         || forgets
-                        || before.revision() > 0 && checkpoints.isDue(type.retention().keep(), now)))
+                        || before.revision() > 0
+                                && checkpoints.isDue(type.retention().keep(), now)))
             last.setCheckpoint(checkpoints
                     .next()
                     .setType(type.stateNames().get(0))
@@ -127,7 +128,7 @@ if (checkpoints != null
                     .addAllConverted(type.lostFields()));
         var records = new ArrayList<EventRecord>(events.size());
         for (var builder : builders) records.add(builder.build());
-pipeline.advance(records, next);
+        pipeline.advance(records, next);
         return new Decision.Append(records, new CommandOutcome.Completed(shown, reply, false));
     }
 
@@ -152,8 +153,7 @@ pipeline.advance(records, next);
         return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(shown, reply, false));
     }
 
-    private List<EventRecord.Builder> records(
-            String type, List<? extends Message> events) {
+    private List<EventRecord.Builder> records(String type, List<? extends Message> events) {
         var records = new ArrayList<EventRecord.Builder>(events.size());
         for (var event : events) records.add(record(type, event));
         if (pipeline.namesEvents()) records.forEach(new EventNames(command)::addTo);

@@ -88,7 +88,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     /** Restores the entity from a snapshot. Throws {@link Unreplayable} if this release cannot read it. */
     public void restore(SnapshotRecord snapshot) {
-var state = StateReader.stateIn(entity, snapshot);
+        var state = StateReader.stateIn(entity, snapshot);
         version = version.next(state, snapshot.getRevision(), snapshot.getGeneration());
         if (snapshot.getOutcomesForgotten())
             outcomes.restoreForgotten(snapshot.getForgottenKeysList(), snapshot.getRetriedKeysList());
@@ -116,8 +116,9 @@ var state = StateReader.stateIn(entity, snapshot);
         }
         if (event.hasCheckpoint() ? eventRevision <= revision() : eventRevision != revision() + 1)
             throw new Unreplayable("event " + eventRevision + " follows event " + revision(), null);
-        var next =
-                event.hasCheckpoint() ? StateReader.stateIn(entity, event.getCheckpoint(), eventRevision) : StateReader.applied(entity, state(), event, eventRevision);
+        var next = event.hasCheckpoint()
+                ? StateReader.stateIn(entity, event.getCheckpoint(), eventRevision)
+                : StateReader.applied(entity, state(), event, eventRevision);
         if (checkpoints != null && eventRevision > revision() + 1) checkpoints.onGap();
         version = version.next(next, eventRevision, event.getGeneration());
         remember(event, eventRevision);
@@ -139,7 +140,7 @@ var state = StateReader.stateIn(entity, snapshot);
         var now = command.notBefore().isAfter(clock) ? command.notBefore() : clock;
         var known = outcomes.find(command);
         if (known != null) return new Decision.Answer(recall(command, known));
-return new CommandExecution<>(this, command, now).decide();
+        return new CommandExecution<>(this, command, now).decide();
     }
 
     /**
@@ -260,7 +261,8 @@ return new CommandExecution<>(this, command, now).decide();
         if (tombstone.hasOutcome()) outcomes.add(OutcomeRecords.in(tombstone));
     }
 
-    @Nullable Checkpoints checkpoints() {
+    @Nullable
+    Checkpoints checkpoints() {
         return checkpoints;
     }
 
@@ -306,8 +308,8 @@ return new CommandExecution<>(this, command, now).decide();
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */
         public CommandOutcome answer(EntityCommand query, Instant now) {
-return new CheckedCall<>(this, query, now).answer();
-}
+            return new CheckedCall<>(this, query, now).answer();
+        }
 
         Version<S, E> next(S nextState, long nextRevision, long nextGeneration) {
             return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax, nextGeneration);

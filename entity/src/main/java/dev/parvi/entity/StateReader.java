@@ -19,10 +19,10 @@ final class StateReader {
         var type = entity.type();
         requireType(type.stateNames(), snapshot.getType(), snapshot.getRevision());
         return parse(type.initialState(), snapshot.getState(), snapshot.getRevision());
-}
+    }
 
     static <S extends Message> S stateIn(Entity<S, ?> entity, EventCheckpoint checkpoint, long eventRevision) {
-var type = entity.type();
+        var type = entity.type();
         requireType(type.stateNames(), checkpoint.getType(), eventRevision);
         var stored = parse(type.initialState(), checkpoint.getState(), eventRevision);
         var known = checkpoint.getConvertedList();
@@ -46,8 +46,9 @@ var type = entity.type();
         }
     }
 
-    static <S extends Message, E extends Message> S applied(Entity<S, E> entity, S state, EventRecord event, long eventRevision) {
-var type = entity.type();
+    static <S extends Message, E extends Message> S applied(
+            Entity<S, E> entity, S state, EventRecord event, long eventRevision) {
+        var type = entity.type();
         requireType(type.eventNames(), event.getType(), eventRevision);
         var parsed = parse(type.event(), event.getPayload(), eventRevision);
         try (var ignored = ContextLoader.of(entity.getClass())) {

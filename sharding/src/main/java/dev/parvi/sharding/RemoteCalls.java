@@ -188,8 +188,7 @@ final class RemoteCalls {
                 // Only the owner can tell whether the method exists, and this node may not be the owner.
                 else if (item.message() instanceof UnreadableCommand command)
                     receiver.accept(
-                            new EntityReply(command.type(), command.id(), command.method(), EntityMoves.REFUSAL),
-                            true);
+                            new EntityReply(command.type(), command.id(), command.method(), EntityMoves.REFUSAL), true);
             }
         }
     }

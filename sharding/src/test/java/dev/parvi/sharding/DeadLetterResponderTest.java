@@ -141,8 +141,7 @@ class DeadLetterResponderTest {
         SYSTEM.deadLetters().tell(new CallBatch(lost), asker.getRef());
 
         assertThat(asker.expectMsgClass(SOON, CallBatch.class).items())
-                .containsExactly(
-                        new CallBatch.Item(2, new EntityReply("ledger", "a", "Add", EntityMoves.REFUSAL)));
+                .containsExactly(new CallBatch.Item(2, new EntityReply("ledger", "a", "Add", EntityMoves.REFUSAL)));
     }
 
     @Test

@@ -136,7 +136,8 @@ class EnvelopeSerializerTest {
 
         assertThat(CommandReply.parseFrom(sent).getNotServed().getReason()).isEqualTo("the entity is moving");
         assertThat(outcome(new NotServing("the entity is moving"))).matches(EntityMoves::isCauseOf);
-        assertThat(EntityMoves.isCauseOf(outcome(new NotServing("the store is failing")))).isFalse();
+        assertThat(EntityMoves.isCauseOf(outcome(new NotServing("the store is failing"))))
+                .isFalse();
     }
 
     private static CommandOutcome outcome(CommandOutcome outcome) throws NotSerializableException {

@@ -142,7 +142,8 @@ public final class OpenWork {
     private void rehearse(EventConsumer<?> process, Logs.Entry last) {
         var host = hostFor(process, last.log());
         var state = (ProcessState) new PastStates(host).after(last);
-        if (state.getStatus() != ProcessInfo.Status.RUNNING || !state.hasWait() && ProcessEngine.of(state).isEarlier()) return;
+        if (state.getStatus() != ProcessInfo.Status.RUNNING
+                || !state.hasWait() && ProcessEngine.of(state).isEarlier()) return;
         try {
             TurnRunner.rehearse(host, (DurableProcess<?, ?>) creator.apply(process), last, state)
                     .join();

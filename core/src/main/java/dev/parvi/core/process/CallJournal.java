@@ -186,7 +186,8 @@ final class CallJournal {
 
     /** Returns whether the function's next call is not made. A cancellation within a turn waits for the end of that turn. */
     boolean isCancelled() {
-        return !isCompensating() && (ProcessEngine.of(state).hasJournal() ? state.getCancels() : state.getCancelRequested());
+        return !isCompensating()
+                && (ProcessEngine.of(state).hasJournal() ? state.getCancels() : state.getCancelRequested());
     }
 
     private boolean hasFailed() {
@@ -366,8 +367,8 @@ final class CallJournal {
         var over = repeat(call);
         if (over != null) return over;
         begin(call, true);
-        throw await(
-                wait.setCall(ProcessEngine.of(state).hasJournal() ? call.setPlace(calls.all().size()) : call));
+        throw await(wait.setCall(
+                ProcessEngine.of(state).hasJournal() ? call.setPlace(calls.all().size()) : call));
     }
 
     Stop await(ProcessWait.Builder wait) {

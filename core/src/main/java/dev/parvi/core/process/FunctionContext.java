@@ -355,7 +355,8 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     private ProcessCall await(Kind kind, String name, ProcessWait.Builder wait) {
         enterInOrder();
         var asked = journal.call(kind, name);
-        if (ProcessEngine.of(scope.start().state()).hasJournal()) asked.setDigest(wait.build().toByteString());
+        if (ProcessEngine.of(scope.start().state()).hasJournal())
+            asked.setDigest(wait.build().toByteString());
         var call = journal.repeatOrAwait(asked, wait);
         if (call.getCancelled()) throw journal.endPart();
         return call;

@@ -55,9 +55,8 @@ record ProcessKeys(String entity, ProcessState state) {
     String ofStep(ProcessCall step) {
         if (!step.getStepKey().isEmpty()) return step.getStepKey();
         if (!areEarlier() || !step.getDigest().isEmpty())
-            return hex(digest(
-                    ((step.getCompensates() || step.getUndoes()) && !areEarlier() ? "compensation/" : "step/")
-                            + hex(step.getDigest()) + useOfStep(step) + "/" + step.getName()));
+            return hex(digest(((step.getCompensates() || step.getUndoes()) && !areEarlier() ? "compensation/" : "step/")
+                    + hex(step.getDigest()) + useOfStep(step) + "/" + step.getName()));
         var numbered = NUMBERED.matcher(step.getName());
         return entity + "/"
                 + (numbered.matches() ? numbered.group(2) + "/" + numbered.group(1) : "1/" + step.getName());

@@ -264,8 +264,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var awaited = state.getWait().getCall();
         if (awaited.getKind() != ProcessCall.Kind.PROCESS) return;
         var cancels = state.getCancelRequested() && Calls.isCancellable(awaited);
-        if (join(own, awaited.getName(), cancels, context) && hostOf(context).engine().hasJournal())
-            breakCircle(own, awaited, context);
+        if (join(own, awaited.getName(), cancels, context)
+                && hostOf(context).engine().hasJournal()) breakCircle(own, awaited, context);
     }
 
     /** Children that are tasks were joined at their start, so they are asked only to cancel them, and once a day. */

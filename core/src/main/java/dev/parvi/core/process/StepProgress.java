@@ -48,7 +48,9 @@ final class StepProgress {
     }
 
     private synchronized void store() {
-        isStoring = !hasEnded && !last.equals(stored) && ProcessEngine.of(start.state()).hasJournal();
+        isStoring = !hasEnded
+                && !last.equals(stored)
+                && ProcessEngine.of(start.state()).hasJournal();
         if (!isStoring) return;
         var sent = last;
         var report = TaskCommands.reportOn(start.state(), step)

@@ -71,7 +71,8 @@ final class ProcessKeysTest {
                 .addAllCalls(inputs.mapToObj(ProcessKeysTest::charge).toList())
                 .build();
         var write = ProcessWrite.newBuilder().setTurn(state.getTurn()).setRun(ProcessCall.getDefaultInstance());
-        for (var event : new JournalWrites(null, new ProcessWaits(state, Instant.EPOCH, ProcessEngine.JOURNAL), ProcessOwner.IDLE)
+        for (var event : new JournalWrites(
+                        null, new ProcessWaits(state, Instant.EPOCH, ProcessEngine.JOURNAL), ProcessOwner.IDLE)
                 .record(write.build())) state = ProcessEvents.apply(state, event);
     }
 

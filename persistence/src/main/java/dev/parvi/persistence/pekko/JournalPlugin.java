@@ -94,8 +94,10 @@ class JournalPlugin extends AsyncWriteJournal {
     /** An actor may restart while a write of its previous incarnation is in progress. It must see the result of that write. */
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String entity, long from) {
-        // The first append is fenced if the entity has events. It must still wait until no removed node can answer for the entity.
-        if (extension.isPresumedNew(entity)) return ScalaFutures.of(extension.ownership().awaitTakeOver().thenApply(permitted -> 0L));
+        // The first append is fenced if the entity has events. It must still wait until no removed node can answer for
+        // the entity.
+        if (extension.isPresumedNew(entity))
+            return ScalaFutures.of(extension.ownership().awaitTakeOver().thenApply(permitted -> 0L));
         var write = unanswered.get(entity);
         if (write == null) return ScalaFutures.of(recover(entity));
         return ScalaFutures.of(write.handle((done, failure) -> entity).thenCompose(this::recover));

@@ -151,7 +151,12 @@ final class CassandraStore implements EventStore {
         var entryWrites = new EntryWrites(requests, listCql, slices, host.clocks());
         this.lists = new Lists(requests, listCql, versions, slices, entryWrites, permit);
         var indexed = new IndexedAppends(appends, versions, entryWrites, permit);
-        this.writes = new AppendQueue((append, onDoubt) -> append.entries() == null ? appends.execute(append, onDoubt) : indexed.execute(append, onDoubt), common, settings, counters);
+        this.writes = new AppendQueue(
+                (append, onDoubt) ->
+                        append.entries() == null ? appends.execute(append, onDoubt) : indexed.execute(append, onDoubt),
+                common,
+                settings,
+                counters);
         this.timers = new Timers(requests, timerCql, writes::append, permit);
     }
 

@@ -368,8 +368,7 @@ public final class Checks {
     }
 
     /** Returns an event that is not handled or a purge that has not ended, or null. */
-    public @Nullable
-    String unfinished(List<EventConsumer<?>> consumers) {
+    public @Nullable String unfinished(List<EventConsumer<?>> consumers) {
         for (var entity : disk.entities()) {
             for (var consumer : consumers) {
                 var event = unhandled(consumer, entity, disk.history(entity).size());

@@ -129,7 +129,8 @@ public final class TimerChecks {
         planned.forEach((key, timer) -> {
             var entity = timer.by.entity();
             if (exempt.contains(entity)
-                    || !Application.consumerNames(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
+                    || !Application.consumerNames(Disk.typeOf(entity), consumers)
+                            .contains(timer.by.consumer())) return;
             var cancelledBy = cancellation(timer);
             sent.forEach((each, due) -> {
                 if (isOf(key, each) && cancelledBy <= disk.headBefore(entity, due))

@@ -212,7 +212,8 @@ public final class MemoryNode implements EntityClient {
     }
 
     private EntityType<?, ?> typeOf(String entity) {
-        return Objects.requireNonNull(entities.get(EntityName.parse(entity).type())).type();
+        return Objects.requireNonNull(entities.get(EntityName.parse(entity).type()))
+                .type();
     }
 
     private void settle() {
@@ -241,7 +242,8 @@ public final class MemoryNode implements EntityClient {
         if (known != null) return known;
         var copy =
                 new MemoryEntity(
-                        Objects.requireNonNull(entities.get(EntityName.parse(entity).type())),
+                        Objects.requireNonNull(
+                                entities.get(EntityName.parse(entity).type())),
                         EntityName.parse(entity).id(),
                         LIMITS,
                         store) {

@@ -288,8 +288,7 @@ public final class Cluster {
     }
 
     /** Returns a consumer whose stored position has not passed all its events, as after a reset, or null. */
-    public @Nullable
-    String behind() {
+    public @Nullable String behind() {
         for (var worker : assigned.values())
             if (!Purger.isName(worker.name())
                     && !disk.isAtEnd(
@@ -319,7 +318,6 @@ public final class Cluster {
     public long generation() {
         return generation;
     }
-
 
     List<EventConsumer<?>> lastingConsumers() {
         return run.lastingConsumers();

@@ -97,8 +97,7 @@ public final class Operator {
     }
 
     /** Resets stopped consumers, and resolves deliveries that differ. Returns something that is not at rest, or null. */
-    public @Nullable
-    String inspect() {
+    public @Nullable String inspect() {
         if (requests > 0) return "a request of the operator has not ended";
         String unfinished = null;
         for (var running : cluster.running()) {

@@ -9,4 +9,3 @@ public enum Resumption {
     /** Nothing until they are reset. */
     IMPORTED
 }
-

@@ -118,7 +118,9 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
 
     @Override
     public ProcessEngine engine() {
-        return loop.now() >= cluster.application().surroundings().journalFromMillis() ? ProcessEngine.JOURNAL : ProcessEngine.EARLIER;
+        return loop.now() >= cluster.application().surroundings().journalFromMillis()
+                ? ProcessEngine.JOURNAL
+                : ProcessEngine.EARLIER;
     }
 
     void onStopped(EntityCopy copy) {
@@ -137,8 +139,7 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
     }
 
     /** Returns null for a process without a roster. */
-    public @Nullable
-    Member member() {
+    public @Nullable Member member() {
         return member;
     }
 

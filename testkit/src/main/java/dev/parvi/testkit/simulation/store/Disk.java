@@ -97,8 +97,7 @@ public class Disk extends InMemoryStore {
     }
 
     /** Takes the removed events and the times from the store that this one is a copy of. Returns an event that differs, or null. */
-    public @Nullable
-    Entry continueHistoryOf(Disk original) {
+    public @Nullable Entry continueHistoryOf(Disk original) {
         for (var each : logs.entrySet()) {
             if (DataKind.of(each.getKey()).copy() != DataKind.Copy.ENTRIES) continue;
             var own = each.getValue();

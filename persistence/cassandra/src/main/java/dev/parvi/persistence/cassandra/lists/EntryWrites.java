@@ -101,8 +101,7 @@ public final class EntryWrites {
      *
      * @param kept the version whose row remains, so that it ends the next read
      */
-    CompletableFuture<?> retire(
-            String entity, List<Version> obsolete, Optional<Version> kept, Version counting) {
+    CompletableFuture<?> retire(String entity, List<Version> obsolete, Optional<Version> kept, Version counting) {
         var others = obsolete.stream()
                 .filter(version -> !version.isOf(counting.revision(), counting.writer()))
                 .toList();

@@ -45,7 +45,7 @@ public final class IndexedAppends {
                         return appends.execute(append, onDoubt);
                     var next = new Version(append.lastRevision(), append.writer(), timeAfter(before), entries);
                     return contract(writes.prepare(entity, next))
-.thenCompose(added -> appends.execute(append, onDoubt))
+                            .thenCompose(added -> appends.execute(append, onDoubt))
                             .thenApply(result -> {
                                 if (result instanceof Appended) onAppended(append, before, next);
                                 return result;
@@ -66,5 +66,4 @@ public final class IndexedAppends {
         var now = writes.now();
         return lastTime.updateAndGet(last -> Math.max(Math.max(last, latest + BUILDS_MAX) + 1, now));
     }
-
 }

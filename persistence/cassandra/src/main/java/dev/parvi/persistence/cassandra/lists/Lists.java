@@ -42,14 +42,17 @@ public final class Lists implements ListStore {
     public Lists(
             Requests requests,
             ListCql cql,
-            ListVersions versions, ListSlices slices, EntryWrites writes, WritePermit permit) {
+            ListVersions versions,
+            ListSlices slices,
+            EntryWrites writes,
+            WritePermit permit) {
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.versions = versions;
-this.slices = slices;
-this.writes = writes;
-this.sweep = new ListSweep(
+        this.slices = slices;
+        this.writes = writes;
+        this.sweep = new ListSweep(
                 requests,
                 cql,
                 slices,
@@ -216,5 +219,4 @@ this.sweep = new ListSweep(
                                 ? writes.remove(entity, entry, counting.time(), true)
                                 : CompletableFuture.completedFuture(null)));
     }
-
 }
