@@ -54,8 +54,7 @@
     <!-- A fixed time makes two builds of one commit byte for byte the same. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- All core modules of Pekko must have one version: nodes check that at start. 1.2.1 is the newest for which all of them, pekko-discovery
-         included, are on every mirror that this build must work with. -->
+    <!-- All core modules of Pekko must have one version: nodes check that at start. That includes pekko-discovery, which Cluster Bootstrap needs. -->
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.2.1</pekko.version>
     <pekko.http.version>1.3.0</pekko.http.version>

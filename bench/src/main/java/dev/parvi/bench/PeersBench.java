@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares Parvi to what its users would choose instead. Prints a chart for the README; the progress is on standard error. */
+/** Compares Parvi to what its users would choose instead. Prints a chart for the manual; the progress is on standard error. */
 @Command(
         name = "peers",
         mixinStandardHelpOptions = true,

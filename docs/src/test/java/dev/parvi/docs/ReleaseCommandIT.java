@@ -58,8 +58,7 @@ class ReleaseCommandIT {
     void the_copies_of_the_version_agree_with_the_build() {
         var version = REPOSITORY.version();
         assertThat(REPOSITORY.file("deploy/helm/parvi/Chart.yaml").text()).contains("appVersion: " + version + "\n");
-        for (var file : List.of("README.md", "samples/spring/pom.xml"))
-            assertThat(REPOSITORY.file(file).text()).contains("version>" + version + "</");
+        assertThat(REPOSITORY.file("samples/spring/pom.xml").text()).contains("version>" + version + "</");
     }
 
     @Tag("long")

@@ -43,10 +43,9 @@ import scala.runtime.BoxedUnit;
 /**
  * Pekko's journal on top of the {@link EventStore}, with the plugin id {@code parvi.journal}.
  *
- * <p>Writes bypass the base class, which sends each one through a circuit breaker and four hops over a dispatcher. One request becomes one
- * append or a few, and one task of the dispatcher answers the persistent actor, so that the store's thread can go on. A circuit breaker would
- * also do harm: it counts lost fences as failures, and ten of them would stop every entity of the node. The store's own queue limits the load
- * instead.
+ * <p>Writes bypass the base class. It either answers all entities in one order, so that one slow write delays all others, or lets a failure overtake
+ * the answers to an earlier write. Nor can it report that only the first appends of a request were stored. Here, one request becomes one append or a
+ * few, and one task of the dispatcher answers the persistent actor, so that the store's thread can go on.
  */
 class JournalPlugin extends AsyncWriteJournal {
     private final EventStoreExtension extension;
