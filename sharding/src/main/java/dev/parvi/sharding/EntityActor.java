@@ -244,7 +244,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onEventStored(Object stored) {
         var event = stored instanceof OutgoingEvent outgoing ? outgoing.event() : (EventRecord) stored;
         if (pipeline.state() instanceof ProcessState process)
-            node.turns().onStored(new Logs.Entry(persistenceId, live.storedRevision() + 1, event), process);
+            node.turns()
+                    .onStored(
+                            new Logs.Entry(persistenceId, live.storedRevision() + 1, event),
+                            process,
+                            pipeline.revision() > live.storedRevision() + 1);
         publish(ShownRevision.of(live.storedRevision() + 1, event.getGeneration())
                 .value());
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();

@@ -174,8 +174,12 @@ public final class ShardedEntities implements EntityClient {
 
     /** Runs the turns of the processes that this node owns. Its methods must be quick. */
     public interface Turns {
-        /** Takes an event of a process when the store has acknowledged it, before any answer shows it. */
-        default void onStored(Logs.Entry event, ProcessState state) {}
+        /**
+         * Takes an event of a process when the store has acknowledged it, before any answer shows it.
+         *
+         * @param isAhead whether the state includes later events
+         */
+        default void onStored(Logs.Entry event, ProcessState state, boolean isAhead) {}
 
         /** See {@link dev.parvi.process.journal.ProcessOwner#isRunning}. */
         default boolean isRunning(String process, ProcessState state) {

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import dev.parvi.core.logs.Logs;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -58,10 +59,14 @@ public final class OwnedTurns {
      * Takes an event that this node has stored. Returns whether the worker has something to do for it soon.
      *
      * @param state may include later signals and cancellations, which a turn does not act on
+     * @param isAhead whether the state includes later events, which may never be stored
      */
-    public boolean onStored(Logs.Entry entry, ProcessState state) {
+    public boolean onStored(Logs.Entry entry, ProcessState state, boolean isAhead) {
         var event = StoredCalls.eventIn(entry);
         if (!ProcessEvents.beginsTurn(event)) return ProcessEvents.isUrgentForWorker(event);
+        // The worker may have begun this turn already. Its open call must not be made before its record is stored.
+        if (isAhead && state.getCallsList().stream().anyMatch(call -> Calls.isOpen(call) && !call.hasTask()))
+            return true;
         var ended = event.getContinued().getCall();
         var line =
                 ended.getCancelled() || ended.getKind() == ProcessCall.Kind.SIGNAL && ended.hasValue() ? urgent : usual;

@@ -45,14 +45,14 @@ final class NodeTurns implements ShardedEntities.Turns {
     }
 
     @Override
-    public void onStored(Logs.Entry event, ProcessState state) {
+    public void onStored(Logs.Entry event, ProcessState state, boolean isAhead) {
         var type = EntityName.parse(event.log()).type();
         var turns = byType.get(type);
         if (turns != null
                 && state.getCallsList().stream().anyMatch(Tasks::isPendingStep)
                 && concernsTasks(StoredCalls.eventIn(event)))
             hints.onTasksChanged(type, event.log(), event.shownRevision());
-        if (turns != null && turns.onStored(event, state) && sendsHintsFor(type))
+        if (turns != null && turns.onStored(event, state, isAhead) && sendsHintsFor(type))
             hints.onStored(type, event.log(), event.revision());
     }
 

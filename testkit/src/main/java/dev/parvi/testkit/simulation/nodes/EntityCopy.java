@@ -62,7 +62,8 @@ final class EntityCopy extends MemoryEntity {
 
     @Override
     public void onAppended(Logs.Entry last) {
-        if (pipeline.state() instanceof ProcessState process) node.onStored(last, process);
+        if (pipeline.state() instanceof ProcessState process)
+            node.onStored(last, process, pipeline.revision() > last.revision());
     }
 
     @Override

@@ -99,7 +99,7 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
     }
 
     /** Runs the turn that an event of this node's process begins. */
-    void onStored(Logs.Entry event, ProcessState state) {
+    void onStored(Logs.Entry event, ProcessState state, boolean isAhead) {
         var type = Disk.typeOf(event.log());
         for (var consumer : consumers)
             if (consumer instanceof DurableProcess<?, ?> process
@@ -108,7 +108,7 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
                 turns.computeIfAbsent(
                                 type,
                                 first -> new OwnedTurns(new SimulatedHost(this, cluster, type), process, left -> {}))
-                        .onStored(event, state);
+                        .onStored(event, state, isAhead);
     }
 
     @Override
