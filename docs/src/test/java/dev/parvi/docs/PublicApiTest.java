@@ -33,9 +33,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the public classes with those of the last release, using japicmp. CONTRIBUTING.md describes how to renew the baseline. */
+@Tag("ci")
 class PublicApiTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final Path RELEASED = Path.of("src", "test", "resources", "public-api.jar");

@@ -6,8 +6,10 @@ import com.google.protobuf.ByteString;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class KeyFilterTest {
     private static KeyFilter withKeys(int count) {
         var filter = new KeyFilter();

@@ -16,13 +16,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The access rules of a closed client port: each path for each kind of caller. */
-@Tag("quick")
 class AccessIT {
     private static final IdentityProvider PROVIDER = new IdentityProvider();
     private static final TestHttpServer SERVER =

@@ -24,13 +24,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests rpcs with custom paths from {@code google.api.http}. */
-@Tag("quick")
 class ChosenPathsIT {
     private static final TestHttpServer SERVER = new TestHttpServer("", Tills.TYPES);
 

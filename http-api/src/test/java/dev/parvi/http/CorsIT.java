@@ -9,14 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests preflight requests and the CORS headers that let pages of other origins read responses. */
-@Tag("quick")
 class CorsIT {
     private static final String SHOP = "https://shop.example.org";
     private static final TestHttpServer SERVER = new TestHttpServer("parvi.http { cors.allowed-origins = [\"" + SHOP

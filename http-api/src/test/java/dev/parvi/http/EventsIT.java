@@ -14,13 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code /{type}/{id}/events} and {@code /{type}/events}, as a client sees them. */
-@Tag("quick")
 final class EventsIT {
     private static final TestHttpServer SERVER = new TestHttpServer("parvi.http.streams.heartbeat = 1s");
     private static final String[] AS_STREAM = {"Accept", "text/event-stream"};

@@ -11,11 +11,9 @@ import java.util.ArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code /{type}/{id}/commands/{key}} and {@code /{type}}, as a client sees them. */
-@Tag("quick")
 final class LookupsIT {
     private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
     private static final String DEPOSIT = "{\"amount\":5}";

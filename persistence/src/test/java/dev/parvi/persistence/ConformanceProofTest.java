@@ -19,9 +19,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the conformance suite can fail: each incorrect store fails in the right tests. */
+@Tag("ci")
 final class ConformanceProofTest {
 
     @Test

@@ -54,14 +54,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the samples on a real node with the generated HTTP clients. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("quick")
 final class SamplesOverHttpIT {
     private static final String CALLER = "X-Auth-User";
     private static final Caller TESTER = Caller.of("tester", "teller", "reception");

@@ -32,6 +32,7 @@ import org.apache.pekko.testkit.CallingThreadDispatcher;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests one actor with a journal that the test controls. */
+@Tag("ci")
 class EntityActorTest {
     @TempDir
     Path snapshots;

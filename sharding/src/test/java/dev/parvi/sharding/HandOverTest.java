@@ -18,10 +18,12 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a real cluster whose nodes are replaced. */
 @NullMarked
+@Tag("ci")
 class HandOverTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String SETTINGS = """

@@ -32,6 +32,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the calls between the nodes of a real cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("ci")
 class RemoteCallsTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String SETTINGS = """

@@ -30,11 +30,13 @@ import java.util.function.Predicate;
 import kamon.metric.PeriodSnapshot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the metrics that an OpenTelemetry collector receives. */
 @Timeout(90)
+@Tag("ci")
 class OtlpReporterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

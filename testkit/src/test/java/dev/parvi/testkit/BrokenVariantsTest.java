@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the simulation can fail: each test takes one mechanism away, and the seeds that pass with it must find the damage. */
+@Tag("ci")
 final class BrokenVariantsTest {
     private static final String TWO_OUTCOMES = "has (another outcome too|two outcomes)";
     private static final String OUTDATED = "was acknowledged before it began";

@@ -13,11 +13,13 @@ import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Judges restores, erasures and releases by a provider, a read model and erased names, and shows that these find faults. */
+@Tag("ci")
 final class LifeCycleSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 150;

@@ -21,9 +21,11 @@ import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.errands.Summons;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the steps of processes and of a consumer under one limit and all faults, and judges them at the provider. */
+@Tag("ci")
 final class LimitSimulationTest {
     private static final int SEEDS = 30;
     private static final Duration REQUEST = ofMillis(500);

@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits of steps in virtual time. */
+@Tag("ci")
 final class LimitTest extends ErrandFixture {
     private static final Limit SINGLE = Limit.named("provider").atOnce(1);
     private static final Retry ALONE = Retry.forever().limitedBy(SINGLE);

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs entities that remove their events within seconds, and shows that the simulation finds a removal that is too early. */
+@Tag("ci")
 class RetentionSimulationTest {
     /** Enough to find each of the broken removals below. */
     static final int SEEDS = 100;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what keeps a backup restorable and small: checks, merging, expiry and pruning. */
+@Tag("ci")
 final class BackupUpkeepTest {
     private static final int GROUP = MergedFiles.GROUP_FILES;
     private static final BackupSettings DEFAULTS = new BackupSettings("", Duration.ofDays(30), false);
@@ -348,7 +349,6 @@ final class BackupUpkeepTest {
     }
 
     @Test
-    @Tag("ci")
     void a_writer_frees_a_full_disk() throws Exception {
         mount();
         try (var backup = backup(keeping(Duration.ofDays(10)))) {
@@ -368,7 +368,6 @@ final class BackupUpkeepTest {
     }
 
     @Test
-    @Tag("ci")
     void pruning_frees_a_full_disk_beside_a_running_writer() throws Exception {
         mount();
         try (var backup = backup(keeping(Duration.ofDays(10)))) {
@@ -396,7 +395,6 @@ final class BackupUpkeepTest {
     }
 
     @Test
-    @Tag("ci")
     void no_new_backup_begins_in_a_folder_whose_volume_is_gone() throws Exception {
         mount();
         try (var backup = backup(DEFAULTS)) {

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.util.TraceMethodVisitor;
 
 /** Tests versions of an entity class, each compiled and loaded as if from a separate jar. */
+@Tag("ci")
 class FingerprintTest {
     private static final String SOURCE = """
             package till;

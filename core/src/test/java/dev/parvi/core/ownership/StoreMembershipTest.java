@@ -8,8 +8,10 @@ import dev.parvi.core.ownership.RosterWorld.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class StoreMembershipTest {
     private static final int SEEDS = Integer.getInteger("parvi.roster.seeds", 400);
     private static final int NO_QUORUM = 100;

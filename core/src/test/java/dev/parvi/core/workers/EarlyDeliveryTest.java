@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of hinted events while the feed holds all events back. */
+@Tag("ci")
 class EarlyDeliveryTest {
     private final VirtualNode node = new VirtualNode();
     private boolean isFeedOpen;

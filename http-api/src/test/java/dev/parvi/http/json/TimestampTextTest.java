@@ -10,11 +10,13 @@ import dev.parvi.http.json.ScalarText.BadValue;
 import java.text.ParseException;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the results to those of protobuf. */
+@Tag("ci")
 class TimestampTextTest {
     private static final int MANY = 100_000;
     private static final String MUTATIONS = "0123456789-:.TtZz+ /\u0661\u00e9";

@@ -24,8 +24,10 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class EventStreamsTest {
     private static final Pattern ID = Pattern.compile("^id: (.*)$", Pattern.MULTILINE);
     private static final EntityType<CarState, CarEvent> CAR = EntityType.of(

@@ -14,8 +14,10 @@ import dev.parvi.http.validation.proto.Plain;
 import dev.parvi.http.validation.proto.Tree;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class RulesTest {
     private static final Order GOOD = Order.newBuilder()
             .setCustomerName("alice")

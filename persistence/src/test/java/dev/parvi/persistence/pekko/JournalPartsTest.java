@@ -30,12 +30,14 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Tests requests that are larger than one append may be. {@link NarrowJournal} allows three events and a thousand bytes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 final class JournalPartsTest {
     private static final int INSTANCE = 1;
     private static final Duration QUIET = Duration.ofMillis(200);

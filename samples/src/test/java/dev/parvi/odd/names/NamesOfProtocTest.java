@@ -11,9 +11,11 @@ import dev.parvi.odd.names.later.Sku;
 import dev.parvi.testkit.EntityScenario;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the generated classes use the names of protoc. Compiling them is the main part of the test. */
+@Tag("ci")
 final class NamesOfProtocTest {
     @Test
     void a_factory_sets_the_fields_that_it_names() {

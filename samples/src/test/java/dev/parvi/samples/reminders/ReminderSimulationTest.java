@@ -6,8 +6,10 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.testkit.Simulation;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class ReminderSimulationTest {
     @Test
     void each_reminder_that_is_not_cancelled_rings_and_none_rings_twice() {

@@ -9,8 +9,10 @@ import dev.parvi.samples.bank.DepositRequest;
 import dev.parvi.testkit.Simulation;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class TransferSimulationTest {
     private static final List<String> ACCOUNTS = List.of("alice", "bob");
 

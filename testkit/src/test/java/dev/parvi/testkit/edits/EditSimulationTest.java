@@ -23,9 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs generated processes while their code changes, and shows that the oracle finds broken engines. */
+@Tag("ci")
 final class EditSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 1_500;

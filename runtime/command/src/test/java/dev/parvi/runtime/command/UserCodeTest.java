@@ -45,10 +45,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a node creates and closes the user's classes. */
+@Tag("ci")
 public final class UserCodeTest {
     /** The classes under test are defined again by each loader, and share only this list with the test. */
     public static final List<String> CALLS = new CopyOnWriteArrayList<>();

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the sample with {@link Customer} after each of many random actions and restores. {@code -Dbilling.seeds=1000} runs more of them. */
+@Tag("ci")
 final class BillingModelTest {
     private static final int ROUNDS = 16;
 

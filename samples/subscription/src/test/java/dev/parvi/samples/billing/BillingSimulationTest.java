@@ -10,9 +10,11 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.testkit.Simulation;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Adds what {@link BillingModelTest} lacks: crashes and restores in the middle of a charge, and signals that arrive meanwhile. */
+@Tag("ci")
 final class BillingSimulationTest {
     private static final Contract PAUSED_FOR_YEARS = contract("bad").toBuilder()
             .setDue(Contracts.timestamp(Instant.EPOCH))

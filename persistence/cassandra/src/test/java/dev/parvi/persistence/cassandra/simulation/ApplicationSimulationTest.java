@@ -6,6 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs entities, consumers, timers, processes, removals and copies on the Cassandra store, with all checks of the testkit's simulation. */
+@Tag("ci")
 final class ApplicationSimulationTest {
     @ParameterizedTest
     @EnumSource

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what cancelled timers and replaced entries of indexes leave behind, and what it costs readers. */
+@Tag("ci")
 final class OldRingTest {
     private static final String OWNER = ".consumer/ends/0-3";
     private static final long DAY = Duration.ofDays(1).toMillis();

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the statements and the virtual time that the store takes. */
+@Tag("ci")
 final class RingCostsTest {
     private final BlockingRing simulated = new BlockingRing(50_000);
     private final SimulatedRing ring = simulated.ring;

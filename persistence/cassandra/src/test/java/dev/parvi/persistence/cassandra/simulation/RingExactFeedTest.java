@@ -13,8 +13,10 @@ import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.cassandra.InterceptedSession;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class RingExactFeedTest extends ExactFeedConformance {
     private final BlockingRing ring = new BlockingRing(50_000);
 

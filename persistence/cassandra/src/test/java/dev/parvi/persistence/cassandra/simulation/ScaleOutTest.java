@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Counts the statements of the store with the same load for each node. Each consumer has 16 readers of the feed, which are placed as nodes place their
  * workers. Positions, early reads and the roster are above the store, and are not counted.
  */
+@Tag("ci")
 final class ScaleOutTest {
     private static final int ENTITIES = 50;
     private static final int COMMAND_MILLIS = 40;

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the seeds of {@link StoreRun}, and shows that they find a store from which a mechanism is taken out. */
+@Tag("ci")
 final class StoreSimulationTest {
     private static final int SEEDS = 500;
     private static final int REPORTED_EVERY = 10_000;
@@ -49,7 +50,6 @@ final class StoreSimulationTest {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @EnumSource(
             names = {
                 "ONE_TO_THREE_REPLICAS",
