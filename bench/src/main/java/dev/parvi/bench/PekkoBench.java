@@ -75,7 +75,7 @@ final class PekkoBench implements Callable<Integer> {
             for (var round = 0; round < rounds; round++, Collections.reverse(order))
                 for (var peer : order) run(peer, ring, folder);
             report.ranges().forEach(System.out::println);
-if (failover == 0) printSummary();
+            if (failover == 0) printSummary();
             return 0;
         } finally {
             Bench.delete(folder);
@@ -127,20 +127,23 @@ if (failover == 0) printSummary();
     }
 
     private void printSummary() {
-System.out.println("| | Parvi | Pekko with tags | Pekko without tags |\n|---|--:|--:|--:|");
-printRow("commands/s, warm", "warm", "per s");
-printRow("commands/s, after " + 3 * seconds + " s of load", "early", "per s");
-System.out.println("| commands/s, with a projection | " + report.range("warm, parvi+projection", "per s") + " | " + report.range("warm, pekko+projection", "per s") + " | |");
-printRow("new entities/s", "new entities", "per s");
-printRow("median ms, one client", "one client", "p50 ms");
-printRow("% of a core, idle", "idle", "nodes %");
-}
+        System.out.println("| | Parvi | Pekko with tags | Pekko without tags |\n|---|--:|--:|--:|");
+        printRow("commands/s, warm", "warm", "per s");
+        printRow("commands/s, after " + 3 * seconds + " s of load", "early", "per s");
+        System.out.println("| commands/s, with a projection | " + report.range("warm, parvi+projection", "per s")
+                + " | " + report.range("warm, pekko+projection", "per s") + " | |");
+        printRow("new entities/s", "new entities", "per s");
+        printRow("median ms, one client", "one client", "p50 ms");
+        printRow("% of a core, idle", "idle", "nodes %");
+    }
 
-private void printRow(String title, String load, String figure) {
-System.out.println(Stream.of("parvi", "pekko+tags", "pekko").map(peer -> report.range(load + ", " + peer, figure)).collect(Collectors.joining(" | ", "| " + title + " | ", " |")));
-}
+    private void printRow(String title, String load, String figure) {
+        System.out.println(Stream.of("parvi", "pekko+tags", "pekko")
+                .map(peer -> report.range(load + ", " + peer, figure))
+                .collect(Collectors.joining(" | ", "| " + title + " | ", " |")));
+    }
 
-private void print(Measurement measurement) {
+    private void print(Measurement measurement) {
         System.out.println("  " + report.add(measurement));
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /** The measurements of a run, as a table and as JSON. */
 final class Report {
@@ -27,20 +28,30 @@ final class Report {
         return byName.values().stream()
                 .map(same -> String.format(Locale.ROOT, "%-26s", same.get(0).name())
                         + same.get(0).figures().keySet().stream()
-                                .map(figure -> String.format(Locale.ROOT, "%14s %s", range(same.get(0).name(), figure), figure))
+                                .map(figure -> String.format(
+                                        Locale.ROOT,
+                                        "%14s %s",
+                                        range(same.get(0).name(), figure),
+                                        figure))
                                 .collect(Collectors.joining()))
                 .toList();
     }
 
     /** Returns the lowest and the highest value, or an empty string if nothing of this name was measured. */
-String range(String name, String figure) {
-var values = measurements.stream().filter(each -> each.name().equals(name)).mapToDouble(each -> each.figure(figure)).summaryStatistics();
-if (values.getCount() == 0) return "";
-var format = values.getMax() >= 100 || values.getMax() == 0 ? "%,.0f" : "%.1f";
-return DoubleStream.of(values.getMin(), values.getMax()).mapToObj(value -> String.format(Locale.ROOT, format, value)).distinct().collect(Collectors.joining("-"));
-}
+    String range(String name, String figure) {
+        var values = measurements.stream()
+                .filter(each -> each.name().equals(name))
+                .mapToDouble(each -> each.figure(figure))
+                .summaryStatistics();
+        if (values.getCount() == 0) return "";
+        var format = values.getMax() >= 100 || values.getMax() == 0 ? "%,.0f" : "%.1f";
+        return DoubleStream.of(values.getMin(), values.getMax())
+                .mapToObj(value -> String.format(Locale.ROOT, format, value))
+                .distinct()
+                .collect(Collectors.joining("-"));
+    }
 
-private static String line(Measurement measurement) {
+    private static String line(Measurement measurement) {
         return String.format(Locale.ROOT, "%-36s", measurement.name())
                 + measurement.figures().entrySet().stream()
                         .map(figure ->

@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.allocation.Seniority;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ record EqualReleases(Cluster cluster, String prefix) {
 
     /** Two nodes may be chosen during a partition. */
     boolean isChosen() {
-        return areEqual() && isOldest();
+        return areEqual() && isResponsible();
     }
 
     boolean areEqual() {
@@ -25,8 +26,12 @@ record EqualReleases(Cluster cluster, String prefix) {
         return true;
     }
 
-    boolean isOldest() {
-        return Seniority.choosesSelf(cluster);
+    /** The last release chooses Pekko's leader. With two rules in one cluster, no node might do the work. */
+    boolean isResponsible() {
+        var isMixed = ListedMembers.hasEarlierNodes(cluster);
+        return Seniority.choosesSelf(
+                cluster,
+                member -> !isMixed || member.address().equals(cluster.state().getLeader()));
     }
 
     private Set<String> declared(Member member) {

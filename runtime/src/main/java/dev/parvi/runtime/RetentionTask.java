@@ -123,7 +123,7 @@ final class RetentionTask implements AutoCloseable {
     private boolean removePages(Runnable onProgress) throws InterruptedException, ExecutionException {
         var hasMore = false;
         for (var pass : passes) {
-            if (!releases.isOldest() || !mayRemove()) return false;
+            if (!releases.isResponsible() || !mayRemove()) return false;
             var step = pass.step();
             while (step.copy()
                             .completeOnTimeout(null, PROGRESS_EVERY.toSeconds(), TimeUnit.SECONDS)
@@ -136,7 +136,7 @@ final class RetentionTask implements AutoCloseable {
 
     private void measure() throws InterruptedException, ExecutionException {
         for (var type : aging) {
-            var complete = releases.isOldest()
+            var complete = releases.isResponsible()
                     ? RetentionPass.statusOf(store, type).get().getCompleteMillis()
                     : System.currentTimeMillis();
             metrics.showDelay(

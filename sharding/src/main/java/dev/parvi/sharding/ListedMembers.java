@@ -13,6 +13,10 @@ public record ListedMembers(Cluster cluster, Ownership ownership) {
 
     /** A node counts from its join on, before the roster lists it. */
     boolean hasEarlierNodes() {
+        return hasEarlierNodes(cluster);
+    }
+
+    public static boolean hasEarlierNodes(Cluster cluster) {
         return cluster.state().members().exists(member -> !member.hasRole(RELEASE_ROLE));
     }
 

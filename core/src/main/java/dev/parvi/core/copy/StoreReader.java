@@ -25,8 +25,8 @@ public final class StoreReader implements AutoCloseable {
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
 
-    /** The histories that are read at once from Cassandra. The other stores have only a few connections. */
-    private static final int RING_READERS = 64;
+    /** The histories that are read at once from Cassandra, each with a snapshot and a page in memory. The other stores have only a few connections. */
+    private static final int RING_READERS = 32;
 
     private final EventStore store;
     private final String prefix;

@@ -48,6 +48,12 @@ public final class HintedReads {
                 });
     }
 
+    /** Drops all results, so that erased events do not stay in the memory of a quiet node. */
+    public synchronized void clear() {
+        starts.clear();
+        events.clear();
+    }
+
     private synchronized void forget(Events key) {
         events.remove(key);
     }

@@ -73,8 +73,8 @@ public final class StoredSchemas {
             check = new SchemaCheck(store, types);
             check.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
             rpcs = new RpcCheck(store, types, List.of(), consumers.all());
-            rpcs.firstProblem(accepted)
-                    .ifPresent(StoredSchemas::refuse); // A cursor that no worker follows would expire.
+            rpcs.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
+            // A cursor that no worker follows would expire.
             var added = settings.runsConsumers() ? check.newTypes() : List.<EntityType<?, ?>>of();
             for (var entity : entities) if (added.contains(entity.type())) NewTypes.begin(store, entity, running);
         } while (!check.record() || !rpcs.record() || !consumers.record());

@@ -55,6 +55,7 @@ public final class Consumers {
     private static final Duration END_MAX = Duration.ofMillis(4_800);
 
     private static final Duration ASSIGNED_EVERY = Duration.ofMillis(500);
+    private static final int ASSIGNMENTS_A_CLEARING = 20;
     private static final Set<MemberStatus> SERVING = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
     private final Cluster cluster;
@@ -75,6 +76,7 @@ public final class Consumers {
     private final StoreActivity activity;
     private CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
     private boolean isStopped;
+    private long assignments;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
@@ -197,6 +199,7 @@ public final class Consumers {
     private synchronized void assign() {
         if (isStopped) return;
         running.values().removeIf(WorkerThread::hasEnded);
+        if (++assignments % ASSIGNMENTS_A_CLEARING == 0) shared.hintedReads().clear();
         if (!running.isEmpty()) activity.refresh();
         var self = cluster.selfMember().uniqueAddress().toString();
         var members = new ArrayList<Member>();

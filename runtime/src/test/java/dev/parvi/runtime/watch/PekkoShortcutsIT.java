@@ -20,11 +20,9 @@ import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pekko waits an hour for heartbeats and confirmations here, so each test passes only through the shortcuts. */
-@Tag("ci")
 class PekkoShortcutsIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final String SETTINGS = """

@@ -18,6 +18,7 @@ import dev.parvi.persistence.cassandra.history.RingWalk;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -293,7 +294,7 @@ public final class Feed {
             return CompletableFuture.completedFuture(null);
         }
         var together = new ArrayList<Part>();
-        while (!parts.isEmpty() && together.size() < Math.min(page.room(), page.parallelReads()))
+        while (!parts.isEmpty() && together.size() < Math.min(page.room(), page.parallelReads(parts.getFirst())))
             together.add(parts.remove());
         // Only workers read some slices of one type. Copies, streams and FeedEnd need reads of their own.
         var shares = !page.at.walks() && !page.prefix.isEmpty() && !page.slices.equals(Slices.ALL);
@@ -331,9 +332,13 @@ public final class Feed {
         private final List<StoredEvent> events = new ArrayList<>();
         private final List<DamagedRecord> damaged = new ArrayList<>();
         private final Map<String, Long> tokens = new HashMap<>();
+
+        /** How much of the page each entity has taken, by type. Empty unless a copy reads. */
+        private final Map<String, DoubleSummaryStatistics> shares = new HashMap<>();
+
         private FeedCursor at;
         private long bytes;
-        private long parts;
+
         private boolean waitsForLater;
         private boolean isWaiting;
         private volatile long delayMillis;
@@ -352,14 +357,26 @@ public final class Feed {
             return prefix.isEmpty() && max >= ClosedEpochs.LARGE_PAGE;
         }
 
-        /** Reads beyond the end of the page are wasted, so a copy reads more at once only as far as its events have been small. */
-        int parallelReads() {
+        /** Reads beyond the end of the page are wasted, so a copy reads more at once only if this type has had few and small events. */
+        int parallelReads(Part next) {
             if (at.walks()) return PARALLEL_HISTORIES;
-            if (!isOfCopy()) return PARALLEL_CHANGES;
-            var fitting = Math.min(
-                    parts * (FeedPage.BYTES_MAX - bytes) / Math.max(1, bytes),
-                    parts * room() / Math.max(1, events.size()));
-            return (int) Math.max(PARALLEL_CHANGES, Math.min(PARALLEL_COPIED, fitting));
+            var share = shares.get(typeOf(next));
+            return share == null
+                    ? PARALLEL_CHANGES
+                    : (int) Math.max(PARALLEL_CHANGES, Math.min(PARALLEL_COPIED, 1 / share.getAverage()));
+        }
+
+        private void measure(Part part, FeedChunk chunk) {
+            double size = chunk.events().stream()
+                    .mapToLong(event -> event.record().size())
+                    .sum();
+            shares.computeIfAbsent(typeOf(part), first -> new DoubleSummaryStatistics())
+                    .accept(Math.max(
+                            size / FeedPage.BYTES_MAX, (double) chunk.events().size() / max));
+        }
+
+        private static String typeOf(Part part) {
+            return part.entity().substring(0, part.entity().indexOf('/') + 1);
         }
 
         boolean isFull() {
@@ -372,7 +389,7 @@ public final class Feed {
 
         /** Adds as much of the chunk as fits. */
         void add(Part part, FeedChunk chunk) {
-            parts++;
+            if (isOfCopy()) measure(part, chunk);
             // The next listing begins with this entity. New entities could push it out of one that begins earlier.
             if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
             var damage = new ArrayDeque<>(chunk.damaged());
