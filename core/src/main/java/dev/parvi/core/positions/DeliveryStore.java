@@ -58,6 +58,11 @@ public interface DeliveryStore extends Logs {
         return CompletableFuture.completedFuture(0L);
     }
 
+    /** Like {@link #nextInFeed}, for the part of the feed whose delay has not passed. */
+    default CompletableFuture<Long> nextDelayed(String entity) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
     /** Completes when the feed has every event that was stored before this call. */
     CompletableFuture<Void> awaitFeed();
 

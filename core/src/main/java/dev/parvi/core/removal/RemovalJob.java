@@ -1,5 +1,6 @@
 package dev.parvi.core.removal;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -80,6 +81,13 @@ final class RemovalJob {
     /** Returns the plans that remove something, in the order of the catalogue. */
     List<RemovalPlan> effective() {
         return plans.stream().filter(plan -> plan.last() > plan.log().removed()).toList();
+    }
+
+    /** Returns the plan that removes events, unless it is forced past their consumers. */
+    Optional<RemovalPlan> awaitingReceivers() {
+        return effective().stream()
+                .filter(plan -> plan.kind() == DataKind.EVENTS && !removal.isForced())
+                .findFirst();
     }
 
     Optional<Withheld> obstacle() {

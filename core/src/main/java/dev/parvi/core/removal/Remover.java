@@ -75,13 +75,34 @@ final class Remover {
     private CompletableFuture<Void> execute(List<RemovalJob> jobs, Copies known) {
         if (jobs.isEmpty()) return Futures.done();
         var current = new ConsumerProgress(store, Futures::done);
-        return each(jobs, job -> new Remains(store, progress, job).store())
+        return each(
+                        jobs,
+                        job -> requireNoRepetition(job).thenCompose(none -> new Remains(store, progress, job).store()))
                 .thenCompose(stored -> copies())
                 .thenCompose(copies -> each(jobs, job -> {
                     if (job.removal.reason().isPurge()) awaitCopies(job, copies);
                     else job.copy = copies.newerThan(known).orElse("");
                     return job.copy.isEmpty() ? erase(job, current, copies) : Futures.done();
                 }));
+    }
+
+    /**
+     * Taking over a log, as a removal does, can make a delayed feed repeat the last append. If that has the first remaining event, a consumer
+     * would start from its state again. The second read of the consumers finds a repetition whose delay has passed.
+     */
+    private CompletableFuture<Void> requireNoRepetition(RemovalJob job) {
+        var events = job.awaitingReceivers();
+        if (store.isFeedPrompt() || job.removal.isDeleted() || events.isEmpty()) return Futures.done();
+        var entity = job.removal.entity();
+        return progress.declaredFor(entity)
+                .thenCompose(consumers -> consumers.isEmpty()
+                        ? Futures.done()
+                        : store.recover(entity)
+                                .thenCompose(head -> store.nextDelayed(entity))
+                                .thenAccept(next -> {
+                                    if (next > 0 && next <= events.get().last() + 1)
+                                        throw job.removal.waitsFor("its consumers, which get the last event again");
+                                }));
     }
 
     CompletableFuture<Copies> copies() {
@@ -136,9 +157,7 @@ final class Remover {
     private CompletableFuture<Void> erase(RemovalJob job, ConsumerProgress current, Copies copies) {
         var entity = job.removal.entity();
         var plans = job.effective();
-        var events = plans.stream()
-                .filter(plan -> plan.kind() == DataKind.EVENTS && !job.removal.isForced())
-                .findFirst();
+        var events = job.awaitingReceivers();
         return current.read(entity, events.isPresent(), List.of(), copies)
                 .thenCompose(others -> {
                     var receiver = events.map(plan -> others.receiverOf(entity, plan.last() + 1))

@@ -176,6 +176,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
+    public CompletableFuture<Long> nextDelayed(String entity) {
+        return store.recentCursor().thenCompose(cursor -> store.nextInFeed(entity, cursor));
+    }
+
+    @Override
     public CompletableFuture<Void> awaitFeed() {
         return store.awaitFeed();
     }
