@@ -1,29 +1,22 @@
 package dev.parvi.persistence.cassandra.feed;
 
-import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
 import dev.parvi.persistence.cassandra.epochs.Mark;
-import dev.parvi.persistence.cassandra.feed.EntityFeedReader.FeedChunk;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader.Part;
 import dev.parvi.persistence.cassandra.history.RingWalk;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -36,14 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Feed {
     private static final int ENTITIES_MAX = 100;
-
-    /** One history can fill a page of a walk, and the other reads are then wasted. */
-    private static final int PARALLEL_HISTORIES = 8;
-
-    private static final int PARALLEL_CHANGES = 32;
-
-    /** A copy reads alone what 16 workers would share.  */
-    private static final int PARALLEL_COPIED = Slices.COUNT * PARALLEL_CHANGES;
 
     private static final int READS_MAX = 200;
     static final long PAUSE_MILLIS = 100;
@@ -169,7 +154,7 @@ public final class Feed {
         return epochFor(slices, cursor).thenCompose(seen -> {
             var at = cursor.isEmpty() ? FeedCursor.walk(seen.open()) : FeedCursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
-            var page = new Page(slices, prefix, max, at, seen);
+            var page = new PageDraft(slices, prefix, max, at, seen);
             // Other readers may close epochs while this page is read, and it does not have their events.
             page.delayMillis = delay.millisAt(seen);
             if (isAtEnd(at, seen)) return advanceEpoch(page).thenApply(moved -> page.toFeedPage(true));
@@ -202,7 +187,7 @@ public final class Feed {
     }
 
     /** Reads until the page is full, nothing is left, or the number of reads is used up. Returns whether nothing is left. */
-    private CompletableFuture<Boolean> fill(Page page, int reads) {
+    private CompletableFuture<Boolean> fill(PageDraft page, int reads) {
         if (page.isWaiting) return moveForWalk(page.seen).thenApply(moved -> false);
         if (page.isFull() || reads == 0) return CompletableFuture.completedFuture(false);
         if (page.at.walks()) return readWalk(page).thenCompose(done -> fill(page, reads - 1));
@@ -214,7 +199,7 @@ public final class Feed {
      * Leaves out the events of the epochs that follow the walk, which would deliver them again. The first last page must still have all that was
      * acknowledged before the walk. So the walk waits at such an event until the epochs are closed that were open at its start.
      */
-    private CompletableFuture<Void> readWalk(Page page) {
+    private CompletableFuture<Void> readWalk(PageDraft page) {
         var at = page.at;
         var place = at.place() == Long.MIN_VALUE ? "" : Long.toString(at.place());
         var lastEpoch = isReadOnly ? Long.MAX_VALUE : at.epoch() - 1;
@@ -252,7 +237,7 @@ public final class Feed {
         return entities;
     }
 
-    private CompletableFuture<Void> readSlice(Page page) {
+    private CompletableFuture<Void> readSlice(PageDraft page) {
         var at = page.at;
         var size = page.isOfCopy() ? ClosedEpochs.LARGE_PAGE : ClosedEpochs.PAGE;
         return closed.read(at.epoch(), (int) at.place(), at.firstId(), size).thenCompose(marks -> {
@@ -271,7 +256,7 @@ public final class Feed {
     }
 
     /** Announcements are sorted by their bytes, so the other types can be skipped. Java sorts a text in the same way against ASCII. */
-    private static FeedCursor afterMarks(Page page, String last) {
+    private static FeedCursor afterMarks(PageDraft page, String last) {
         var prefix = page.prefix;
         if (last.startsWith(prefix) || !prefix.chars().allMatch(c -> c < 0x80)) return page.at.behind(last);
         if (last.compareTo(prefix) > 0) return nextSlice(page);
@@ -279,7 +264,7 @@ public final class Feed {
         return page.at.behind(last.compareTo(before) < 0 ? before : last);
     }
 
-    private static FeedCursor nextSlice(Page page) {
+    private static FeedCursor nextSlice(PageDraft page) {
         var slice = (int) page.at.place();
         return slice < page.slices.last()
                 ? page.at.in(page.at.epoch(), slice + 1)
@@ -287,7 +272,7 @@ public final class Feed {
     }
 
     /** Reads the parts in order, several at a time. The page then continues at {@code next}, unless it is full before. */
-    private CompletableFuture<Void> readAll(Page page, ArrayDeque<Part> parts, FeedCursor next) {
+    private CompletableFuture<Void> readAll(PageDraft page, ArrayDeque<Part> parts, FeedCursor next) {
         if (page.isFull()) return CompletableFuture.completedFuture(null);
         if (parts.isEmpty()) {
             page.at = next;
@@ -312,7 +297,7 @@ public final class Feed {
      * Called when all closed epochs have been read. If an open epoch contains announcements, the current epoch must advance: now, or with a
      * later request if it is too early.
      */
-    private CompletableFuture<Void> advanceEpoch(Page page) {
+    private CompletableFuture<Void> advanceEpoch(PageDraft page) {
         var seen = page.seen;
         return delay.findWaiting(seen, () -> hasMarks(seen.open(), seen.current()))
                 .thenCompose(found -> {
@@ -321,108 +306,5 @@ public final class Feed {
                     return CompletableFuture.<Void>completedFuture(null);
                 })
                 .exceptionally(failure -> null);
-    }
-
-    /** A page that is being filled. */
-    private static final class Page {
-        private final Slices slices;
-        private final String prefix;
-        private final int max;
-        private final Epochs.Seen seen;
-        private final List<StoredEvent> events = new ArrayList<>();
-        private final List<DamagedRecord> damaged = new ArrayList<>();
-        private final Map<String, Long> tokens = new HashMap<>();
-
-        /** How much of the page each entity has taken, by type. Empty unless a copy reads. */
-        private final Map<String, DoubleSummaryStatistics> shares = new HashMap<>();
-
-        private FeedCursor at;
-        private long bytes;
-
-        private boolean waitsForLater;
-        private boolean isWaiting;
-        private volatile long delayMillis;
-
-        Page(Slices slices, String prefix, int max, FeedCursor at, Epochs.Seen seen) {
-            this.slices = slices;
-            this.prefix = prefix;
-            this.max = max;
-            // The cursor may be from a reader of more slices.
-            var isOutside = !at.walks() && (at.place() < slices.first() || at.place() > slices.last());
-            this.at = isOutside ? at.in(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first()) : at;
-            this.seen = seen;
-        }
-
-        boolean isOfCopy() {
-            return prefix.isEmpty() && max >= ClosedEpochs.LARGE_PAGE;
-        }
-
-        /** Reads beyond the end of the page are wasted, so a copy reads more at once only if this type has had few and small events. */
-        int parallelReads(Part next) {
-            if (at.walks()) return PARALLEL_HISTORIES;
-            var share = shares.get(typeOf(next));
-            return share == null
-                    ? PARALLEL_CHANGES
-                    : (int) Math.max(PARALLEL_CHANGES, Math.min(PARALLEL_COPIED, 1 / share.getAverage()));
-        }
-
-        private void measure(Part part, FeedChunk chunk) {
-            double size = chunk.events().stream()
-                    .mapToLong(event -> event.record().size())
-                    .sum();
-            shares.computeIfAbsent(typeOf(part), first -> new DoubleSummaryStatistics())
-                    .accept(Math.max(
-                            size / FeedPage.BYTES_MAX, (double) chunk.events().size() / max));
-        }
-
-        private static String typeOf(Part part) {
-            return part.entity().substring(0, part.entity().indexOf('/') + 1);
-        }
-
-        boolean isFull() {
-            return isWaiting || room() <= 0 || bytes > FeedPage.BYTES_MAX;
-        }
-
-        int room() {
-            return max - events.size() - damaged.size();
-        }
-
-        /** Adds as much of the chunk as fits. */
-        void add(Part part, FeedChunk chunk) {
-            if (isOfCopy()) measure(part, chunk);
-            // The next listing begins with this entity. New entities could push it out of one that begins earlier.
-            if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
-            var damage = new ArrayDeque<>(chunk.damaged());
-            for (var event : chunk.events()) {
-                if (!addBefore(event.revision(), damage, part) || isCut(part, event.revision())) return;
-                events.add(event);
-                bytes += event.record().size();
-            }
-            if (!addBefore(Long.MAX_VALUE, damage, part)) return;
-            isWaiting = at.walks() && waitsForLater && chunk.hasLater();
-            at = chunk.isWhole() && !isWaiting
-                    ? at.behind(part.entity())
-                    : at.within(part.entity(), chunk.bucket(), chunk.next());
-        }
-
-        /** Adds the damaged records before this revision. Returns false if some of them do not fit. */
-        private boolean addBefore(long revision, ArrayDeque<DamagedRecord> damage, Part part) {
-            while (!damage.isEmpty() && damage.peek().revision() < revision) {
-                if (isCut(part, damage.peek().revision())) return false;
-                damaged.add(damage.remove());
-            }
-            return true;
-        }
-
-        /** If the page is full, ends it before this revision and returns true. */
-        private boolean isCut(Part part, long revision) {
-            if (!isFull()) return false;
-            at = at.within(part.entity(), part.bucket(), revision);
-            return true;
-        }
-
-        FeedPage toFeedPage(boolean isLast) {
-            return new FeedPage(events, damaged, at.toString(), isLast, isLast ? delayMillis : 0);
-        }
     }
 }
