@@ -147,7 +147,7 @@ final class NodeTasks {
                 code.entities(),
                 idBytesMax,
                 node.limits());
-        node.entities().onStored((type, entity, revision, event) -> started.onStored(type, entity, revision));
+        node.entities().onStored(started::onStored);
         node.entities().runTurns(started.turns());
         return started;
     }

@@ -5,22 +5,29 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.util.BoundedMaps;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /**
- * Lets the workers of a node share the reads that follow a hint. The hinted event was acknowledged before any of these reads began, so their results do
+ * Lets the workers of a node share the events of hints, and the reads that follow a hint. The hinted event was acknowledged before any of these reads began, so their results do
  * not depend on the time. Thread-safe.
  */
 public final class HintedReads {
     private static final int EVENTS_MAX = 100;
     private static final int RESULTS_MAX = 1_024;
+    private static final int CARRIED_MAX = 4_096;
 
     /** Larger events are shared only while they are being read. */
-    private static final int KEPT_BYTES_MAX = 4 << 10;
+    public static final int KEPT_BYTES_MAX = 4 << 10;
 
     private final DeliveryStore store;
     private final Map<Start, CompletableFuture<Long>> starts = BoundedMaps.lastAdded(RESULTS_MAX);
     private final Map<Events, CompletableFuture<List<Logs.Entry>>> events = BoundedMaps.lastAdded(RESULTS_MAX);
+
+    private final Map<Place, Logs.Entry> carried = BoundedMaps.lastAdded(CARRIED_MAX);
+
+    private record Place(String entity, long revision) {}
 
     private record Start(String entity, String cursor, long hinted) {}
 
@@ -28,6 +35,20 @@ public final class HintedReads {
 
     public HintedReads(DeliveryStore store) {
         this.store = store;
+    }
+
+    /** Takes an event that a hint has carried. */
+    public synchronized void add(Logs.Entry event) {
+        carried.put(new Place(event.log(), event.revision()), event);
+    }
+
+    /** Returns the first events of this range as far as hints have carried them without a gap. */
+    public synchronized List<Logs.Entry> carried(String entity, long first, long hinted) {
+        return LongStream.rangeClosed(first, hinted)
+                .limit(EVENTS_MAX)
+                .mapToObj(revision -> carried.get(new Place(entity, revision)))
+                .takeWhile(Objects::nonNull)
+                .toList();
     }
 
     /** See {@link DeliveryStore#nextInFeed}. */
@@ -51,6 +72,7 @@ public final class HintedReads {
     /** Drops all results, so that erased events do not stay in the memory of a quiet node. */
     public synchronized void clear() {
         starts.clear();
+        carried.clear();
         events.clear();
     }
 

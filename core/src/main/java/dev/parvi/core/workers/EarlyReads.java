@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the events that hints name from the histories of their entities, before a delayed feed contains them. Any hint may be dropped, and a read
+ * Takes the events that hints name from the hints or from their histories, before a delayed feed contains them. Any hint may be dropped, and a read
  * that fails is not repeated: the feed delivers the rest. Not thread-safe.
  *
  * <p>A read begins with the event that the feed would deliver next for the entity, which keeps the order. It ends with the hinted revision, because
@@ -88,11 +88,18 @@ final class EarlyReads {
                 : host.hintedReads().nextInFeed(entity, cursor, last);
         return next.thenCompose(first -> first == 0 || first > last
                         ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
-                        : host.hintedReads().events(entity, first, last))
+                        : events(entity, first, last))
+                .exceptionally(failure -> List.of());
+    }
+
+    private CompletableFuture<List<Logs.Entry>> events(String entity, long first, long last) {
+        var carried = host.hintedReads().carried(entity, first, last);
+        if (!carried.isEmpty()) return CompletableFuture.completedFuture(carried);
+        return host.hintedReads()
+                .events(entity, first, last)
                 .thenCompose(events -> events.isEmpty() || events.get(0).revision() == last
                         ? CompletableFuture.completedFuture(events)
-                        : unlessImported(events))
-                .exceptionally(failure -> List.of());
+                        : unlessImported(events));
     }
 
     /** Only the hinted event is known to be from a node. An import stops the consumer when its events are in the feed. */

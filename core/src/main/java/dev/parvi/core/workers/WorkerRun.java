@@ -41,8 +41,10 @@ final class WorkerRun {
     /** An operator is more likely to change the position while an entity is held or the consumer is stopped. */
     static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
 
-    /** Each position repeats the early events of several seconds, so these delay the next position further, by up to a second. */
-    private static final int AHEAD_BYTES_PER_MILLI = 128;
+    /** Each position repeats the early events of several seconds, so these delay the next position further. */
+    private static final int AHEAD_BYTES_PER_MILLI = 8;
+
+    private static final int AHEAD_MILLIS_MAX = 1_000;
 
     private final EventConsumer<?> consumer;
     private final int number;
@@ -191,7 +193,7 @@ final class WorkerRun {
         var ageMin = page.isLast()
                 ? Math.max(
                         polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
-                        lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
+                        Math.min(AHEAD_MILLIS_MAX, lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI))
                 : 0;
         cycle.awaitDeliveries(lanes.waitsUntil(), this::waitsForDeliveries, later -> finishPage(next, ageMin, later));
     }

@@ -20,6 +20,7 @@ import dev.parvi.protobuf.HeldEntity;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -80,6 +81,23 @@ class EarlyDeliveryTest {
         node.hint("s1", 3).pass(0).hint("s1", 2).pass(1);
 
         assertThat(node.received).containsExactly("s1/1", "s1/2", "s1/3");
+    }
+
+    @Test
+    void carried_events_need_no_read_and_keep_their_order_around_a_lost_one() {
+        node.start().add("s1", 1).add("s1", 1).add("s1", 1).add("s1", 1).add("s1", 1);
+        node.carried.addAll(node.store.read("ledger/s1", 1, 5, 5).join());
+        node.carried.removeIf(event -> event.revision() == 3);
+        var readFrom = new ArrayList<Object>();
+        node.faults.put("read", arguments -> {
+            if (arguments[0].equals("ledger/s1")) readFrom.add(arguments[1]);
+            return null;
+        });
+
+        node.hint("s1", 4).pass(0);
+
+        assertThat(node.received).containsExactly("s1/1", "s1/2", "s1/3", "s1/4");
+        assertThat(readFrom).containsExactly(3L);
     }
 
     @Test

@@ -1,8 +1,10 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerLoop;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
@@ -77,6 +79,10 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     boolean divides;
 
     final DeliveryStore faulty;
+
+    /** The events that hints have carried. */
+    final List<Logs.Entry> carried = new ArrayList<>();
+
     private final List<WorkerLoop> workers = new ArrayList<>();
     private final Map<Integer, Worker> readers = new HashMap<>();
     private final List<Quarters> quarters = new ArrayList<>();
@@ -141,6 +147,13 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
 
     /** The workers of a consumer whose parts do not run yet. */
     private record Quarters(EventConsumer<?> consumer, List<Integer> numbers) {}
+
+    @Override
+    public HintedReads hintedReads() {
+        var reads = new HintedReads(store());
+        carried.forEach(reads::add);
+        return reads;
+    }
 
     @Override
     public boolean divides() {

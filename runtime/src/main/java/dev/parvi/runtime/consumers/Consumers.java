@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.limits.Limits;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Positions;
@@ -16,6 +17,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekko.EventStoreExtension;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.ShardedEntities;
@@ -183,8 +185,8 @@ public final class Consumers {
     }
 
     /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
-    public void onStored(String type, String entity, long revision) {
-        if (!turns.sendsHintsFor(type)) hints.onStored(type, entity, revision);
+    public void onStored(String type, String entity, long revision, EventRecord event) {
+        if (!turns.sendsHintsFor(type)) hints.onStored(type, new Logs.Entry(entity, revision, event));
     }
 
     public ShardedEntities.Turns turns() {
@@ -192,6 +194,8 @@ public final class Consumers {
     }
 
     private void onHint(WorkerHint hint) {
+        for (var each : hint.getEventsList())
+            shared.hintedReads().add(new Logs.Entry(each.getEntity(), each.getRevision(), each.getEvent()));
         var here = running.get(hint.getWorker());
         if (here != null) here.hint(hint);
     }

@@ -1,10 +1,14 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.delivery.HintedReads;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.protobuf.HintedEvent;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +25,7 @@ import org.apache.pekko.actor.Address;
 
 /**
  * Tells workers that entities of this node have stored events for them. The more events there are, the more of them share one hint. If
- * the feed is delayed, a hint names their entities and revisions, so that the worker can deliver them early.
+ * the feed is delayed, a hint names their entities and revisions and carries small events, so that the worker can deliver them early.
  */
 final class Hints implements AutoCloseable {
     private static final String ACTOR = "parvi-hints";
@@ -29,6 +33,9 @@ final class Hints implements AutoCloseable {
 
     /** Keeps a hint far below the size of a message between nodes. Further entities are left to the feed. */
     private static final int NAMES_LENGTH_MAX = 16 << 10;
+
+    /** Workers read further events from the store. */
+    private static final int EVENTS_BYTES_MAX = 32 << 10;
 
     private final boolean isFeedDelayed;
 
@@ -83,12 +90,12 @@ final class Hints implements AutoCloseable {
     }
 
     /** Thread-safe. */
-    void onStored(String type, String entity, long revision) {
+    void onStored(String type, Logs.Entry event) {
         var shares = sharesByType.get(type);
         if (shares == null) return;
-        var slice = sliceOf.applyAsInt(entity);
-        shares.get(Workers.quarterOf(slice)).onStored(entity, revision);
-        shares.get(Workers.partOf(slice)).onStored(entity, revision);
+        var slice = sliceOf.applyAsInt(event.log());
+        shares.get(Workers.quarterOf(slice)).onStored(event);
+        shares.get(Workers.partOf(slice)).onStored(event);
     }
 
     /** Sends a hint of its own at once, because an urgent step must not wait until its worker has read the events before it. Thread-safe. */
@@ -109,15 +116,6 @@ final class Hints implements AutoCloseable {
         }
     }
 
-    private void send(String worker, Address node, Map<String, Long> revisions) {
-        inbox.send(
-                node,
-                WorkerHint.newBuilder()
-                        .setWorker(worker)
-                        .putAllRevisions(revisions)
-                        .build());
-    }
-
     @Override
     public void close() {
         timer.shutdownNow();
@@ -132,24 +130,39 @@ final class Hints implements AutoCloseable {
 
         private final Map<String, Address> nodesByWorker = new ConcurrentHashMap<>();
         private final AtomicInteger state = new AtomicInteger(QUIET);
-        private Map<String, Long> revisions = new HashMap<>();
+        private WorkerHint.Builder pending = WorkerHint.newBuilder();
         private int namesLength;
+        private int eventsBytes;
 
-        void onStored(String entity, long revision) {
+        void onStored(Logs.Entry event) {
             if (nodesByWorker.isEmpty()) return;
-            if (isFeedDelayed) add(entity, revision);
+            if (isFeedDelayed) add(event);
             if (state.get() != PENDING && state.getAndSet(PENDING) == QUIET) timer.execute(() -> sendPending(1));
         }
 
-        private synchronized void add(String entity, long revision) {
-            if (namesLength >= NAMES_LENGTH_MAX) revisions.replace(entity, revision);
-            else if (revisions.put(entity, revision) == null) namesLength += entity.length();
+        private synchronized void add(Logs.Entry event) {
+            var entity = event.log();
+            if (!pending.containsRevisions(entity)) {
+                if (namesLength >= NAMES_LENGTH_MAX) return;
+                namesLength += entity.length();
+            }
+            pending.putRevisions(entity, event.revision());
+            if (eventsBytes >= EVENTS_BYTES_MAX || event.event().getSerializedSize() > HintedReads.KEPT_BYTES_MAX)
+                return;
+            var carried = HintedEvent.newBuilder()
+                    .setEntity(entity)
+                    .setRevision(event.revision())
+                    .setEvent(event.event())
+                    .build();
+            pending.addEvents(carried);
+            eventsBytes += carried.getSerializedSize();
         }
 
-        private synchronized Map<String, Long> take() {
-            var taken = revisions;
-            revisions = new HashMap<>();
+        private synchronized WorkerHint take() {
+            var taken = pending.build();
+            pending = WorkerHint.newBuilder();
             namesLength = 0;
+            eventsBytes = 0;
             return taken;
         }
 
@@ -159,7 +172,12 @@ final class Hints implements AutoCloseable {
             var unused = timer.schedule(
                     () -> sendPending(Math.min(GAP_MILLIS_MAX, gapMillis * 2)), gapMillis, TimeUnit.MILLISECONDS);
             var taken = take();
-            nodesByWorker.forEach((worker, node) -> send(worker, node, taken));
+            var nodesWithEvents = new HashSet<Address>();
+            nodesByWorker.forEach((worker, node) -> {
+                var hint = taken.toBuilder().setWorker(worker);
+                if (!nodesWithEvents.add(node)) hint.clearEvents();
+                inbox.send(node, hint.build());
+            });
         }
     }
 }

@@ -32,10 +32,7 @@ final class NodeTurns implements ShardedEntities.Turns {
                 lines.metrics.expectUnsettled();
                 byType.put(
                         type,
-                        new OwnedTurns(
-                                new NodeHost(shared, type, lines),
-                                process,
-                                left -> hints.onStored(type, left.log(), left.revision())));
+                        new OwnedTurns(new NodeHost(shared, type, lines), process, left -> hints.onStored(type, left)));
             } else withOtherConsumers.add(type);
         }
     }
@@ -52,8 +49,7 @@ final class NodeTurns implements ShardedEntities.Turns {
                 && state.getCallsList().stream().anyMatch(Tasks::isPendingStep)
                 && concernsTasks(StoredCalls.eventIn(event)))
             hints.onTasksChanged(type, event.log(), event.shownRevision());
-        if (turns != null && turns.onStored(event, state, isAhead) && sendsHintsFor(type))
-            hints.onStored(type, event.log(), event.revision());
+        if (turns != null && turns.onStored(event, state, isAhead) && sendsHintsFor(type)) hints.onStored(type, event);
     }
 
     private static boolean concernsTasks(ProcessEvent event) {

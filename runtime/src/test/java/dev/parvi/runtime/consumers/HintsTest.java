@@ -3,7 +3,10 @@ package dev.parvi.runtime.consumers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.WorkerHint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +27,9 @@ class HintsTest {
     private final List<WorkerHint> here = new CopyOnWriteArrayList<>();
     private final List<WorkerHint> there = new CopyOnWriteArrayList<>();
 
+    /** The hints of all nodes, with their events. */
+    private final List<WorkerHint> whole = new CopyOnWriteArrayList<>();
+
     @AfterEach
     void stop() {
         systems.forEach(ActorSystem::terminate);
@@ -40,8 +46,8 @@ class HintsTest {
             sender.route("stock/1", addressOf(1));
             sender.route("audit/2", addressOf(1));
 
-            sender.onStored("order", "order/2", 7);
-            receiver.onStored("product", "product/2", 1);
+            sender.onStored("order", event("order/2", 7, 100));
+            receiver.onStored("product", event("product/2", 1, 100));
 
             await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty() && !there.isEmpty());
             assertThat(here).containsExactly(hint("mail/2", Map.of("order/2", 7L)));
@@ -55,7 +61,7 @@ class HintsTest {
             for (var worker : List.of("mail/2", "mail/12", "mail/13", "stock/2")) hints.route(worker, addressOf(0));
             hints.forget("mail/2");
 
-            hints.onStored("order", "order/2", 7);
+            hints.onStored("order", event("order/2", 7, 100));
 
             await().atMost(Duration.ofMinutes(1)).until(() -> here.size() >= 2);
             var revisions = Map.of("order/2", 7L);
@@ -68,8 +74,8 @@ class HintsTest {
         try (var hints = start(here)) {
             hints.route("audit/0", addressOf(0));
             var events = 1_000_000;
-            for (var n = 0; n < events; n++) hints.onStored("account", "account/0", n);
-            hints.onStored("account", "account/0", events);
+            for (var n = 0; n < events; n++) hints.onStored("account", event("account/0", n, 100));
+            hints.onStored("account", event("account/0", events, 100));
 
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> here.contains(hint("audit/0", Map.of("account/0", (long) events))));
@@ -81,11 +87,38 @@ class HintsTest {
     void a_hint_of_many_entities_stays_small() {
         try (var hints = start(here)) {
             hints.route("audit/0", addressOf(0));
-            for (var n = 0; n < 1_000_000; n++) hints.onStored("account", "account/" + n + "0", 1);
+            for (var n = 0; n < 1_000_000; n++) hints.onStored("account", event("account/" + n + "0", 1, 100));
 
             await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty());
-            assertThat(here).allMatch(hint -> hint.getSerializedSize() < 64 << 10);
+            assertThat(whole).allMatch(hint -> hint.getSerializedSize() < 64 << 10);
         }
+    }
+
+    @Test
+    void a_node_gets_a_small_event_once_and_a_large_one_not_at_all() {
+        try (var hints = start(here)) {
+            for (var worker : List.of("mail/2", "stock/2")) hints.route(worker, addressOf(0));
+
+            hints.onStored("order", event("order/2", 7, 100));
+            hints.onStored("order", event("order/2", 8, 10_000));
+
+            var last = Map.of("order/2", 8L);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> here.containsAll(List.of(hint("mail/2", last), hint("stock/2", last))));
+            assertThat(whole.get(0).getEventsList())
+                    .map(each -> new Logs.Entry(each.getEntity(), each.getRevision(), each.getEvent()))
+                    .containsExactly(event("order/2", 7, 100));
+            assertThat(whole).flatMap(WorkerHint::getEventsList).hasSize(1);
+        }
+    }
+
+    private static Logs.Entry event(String entity, long revision, int bytes) {
+        return new Logs.Entry(
+                entity,
+                revision,
+                EventRecord.newBuilder()
+                        .setPayload(ByteString.copyFrom(new byte[bytes]))
+                        .build());
     }
 
     private static WorkerHint hint(String worker, Map<String, Long> revisions) {
@@ -103,7 +136,10 @@ class HintsTest {
                 pekko.remote.artery { canonical { hostname = "127.0.0.1", port = 0 }, bind.bind-timeout = 1m }
                 """).withFallback(ConfigFactory.load()));
         systems.add(system);
-        return new Hints(system, TYPES, entity -> 4 * (entity.charAt(entity.length() - 1) - '0'), true, received::add);
+        return new Hints(system, TYPES, entity -> 4 * (entity.charAt(entity.length() - 1) - '0'), true, hint -> {
+            whole.add(hint);
+            received.add(hint.toBuilder().clearEvents().build());
+        });
     }
 
     private Address addressOf(int node) {
