@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** Kills one of three nodes, and measures how long the others take to answer one command for each account. A third of the accounts has to move. */
 record Failover(AccountCluster cluster, int accounts) {
-    private static final int CLIENTS = 256;
+    private static final int CLIENTS = PekkoBench.CONNECTIONS;
     private static final int ATTEMPT_MILLIS = 12_000;
     private static final Duration COMMAND_MAX = Duration.ofMinutes(3);
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = "Compares three nodes on Cassandra with plain Pekko.")
 final class PekkoBench implements Callable<Integer> {
-    private static final int CONNECTIONS = 96;
+    static final int CONNECTIONS = 96;
     private static final int ACCOUNTS = 1_000;
 
     @Option(

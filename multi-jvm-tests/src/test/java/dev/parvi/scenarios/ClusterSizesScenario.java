@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +33,11 @@ final class ClusterSizesScenario {
     private static final int NODES_MAX = Integer.getInteger("parvi.counts.nodes", 6);
     private static final int COMMANDS_A_SECOND = 5;
     private static final int ACCOUNTS = 30;
+
+    /** The load of {@code ScaleOutTest}, for each node. */
+    private static final int COMMANDS_OF_A_NODE = 25;
+
+    private static final int ACCOUNTS_OF_A_NODE = 50;
     private static final Duration COUNTED = Duration.ofSeconds(10);
 
     /** Workers poll less often, and nodes renew no leases, after 15 s without a command. */
@@ -50,6 +57,7 @@ final class ClusterSizesScenario {
         System.setProperty(SentStatements.PROPERTY, SentStatements.class.getName());
         var idle = new TreeMap<Integer, Rates>();
         var busy = new TreeMap<Integer, Rates>();
+        var aCommand = new ArrayList<Double>();
         try (var site = new Site(TestStore.CASSANDRA, folder);
                 var cluster = start(site)) {
             for (var nodes = 3; nodes <= NODES_MAX; nodes *= 2) {
@@ -65,8 +73,14 @@ final class ClusterSizesScenario {
                 begin = Rates.now();
                 deposit(cluster, COMMANDS_A_SECOND * COUNTED.toSeconds());
                 busy.put(nodes, Rates.since(begin).print(nodes + " busy nodes"));
+                loadEachNode(cluster);
+                begin = Rates.now();
+                var commands = loadEachNode(cluster);
+                var loaded = Rates.since(begin).print(nodes + " nodes with " + commands + " commands");
+                aCommand.add(loaded.statements(".*") * loaded.seconds() / commands);
             }
         }
+        assertThat(aCommand).allSatisfy(statements -> assertThat(statements).isBetween(2.0, 1.2 * aCommand.get(0)));
         assertThat(idle).isNotEmpty().allSatisfy((nodes, rates) -> {
             assertThat(rates.statements(".*") / nodes).isBetween(1.0, 17.0);
             assertThat(rates.messages(".*") / nodes / nodes).isBetween(1.0, 20.0);
@@ -95,6 +109,28 @@ final class ClusterSizesScenario {
         for (var n = 0; n < commands; n++) {
             NodeApi.of(cluster.nodes().get(n % cluster.nodes().size())).deposit("a" + n % ACCOUNTS, 1);
             TimeUnit.NANOSECONDS.sleep(begun + (n + 1) * 1_000_000_000L / COMMANDS_A_SECOND - System.nanoTime());
+        }
+    }
+
+    /** Returns the number of commands. */
+    private static long loadEachNode(TestCluster cluster) {
+        var commands = COMMANDS_OF_A_NODE * COUNTED.toSeconds();
+        var clients = Executors.newFixedThreadPool(8 * cluster.nodes().size());
+        try {
+            var answers = new ArrayList<CompletableFuture<Void>>();
+            for (var node : cluster.nodes()) {
+                var api = NodeApi.of(node);
+                for (var n = 0L; n < commands; n++) {
+                    var account = "n" + cluster.nodes().indexOf(node) + "-" + n % ACCOUNTS_OF_A_NODE;
+                    var due = CompletableFuture.delayedExecutor(
+                            n * 1_000 / COMMANDS_OF_A_NODE, TimeUnit.MILLISECONDS, clients);
+                    answers.add(CompletableFuture.runAsync(() -> api.deposit(account, 1), due));
+                }
+            }
+            answers.forEach(CompletableFuture::join);
+            return answers.size();
+        } finally {
+            clients.shutdownNow();
         }
     }
 
