@@ -14,7 +14,8 @@
  * <p><b>Hints</b> tell a worker that an event was stored. They change when it reads the feed ({@code Polling}), and may be lost, repeated or late.
  *
  * <p><b>Early delivery.</b> If the feed is delayed, a hint names an entity and a revision, and the worker reads the history up to it ({@code
- * EarlyReads}). It begins after the last event that it has handled, or else asks the store which event the feed has next. A lane therefore gets what
+ * EarlyReads}), unless hints have carried these events.
+ * It begins after the last event that it has handled, or else asks the store which event the feed has next. A lane therefore gets what
  * the feed would give it, only sooner. The cursor does not move. The position lists these events until the feed has passed them ({@code EventsAhead}).
  * An event is acknowledged before its hint is sent, so every cut that has a command, an outcome or a step of its delivery has the event too.
  *
