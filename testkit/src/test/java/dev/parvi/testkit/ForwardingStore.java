@@ -85,6 +85,11 @@ class ForwardingStore implements DeliveryStore {
     }
 
     @Override
+    public CompletableFuture<Long> nextDelayed(String entity) {
+        return store.nextDelayed(entity);
+    }
+
+    @Override
     public Schedule schedule() {
         return store.schedule();
     }

@@ -46,6 +46,9 @@ final class WorkerRun {
 
     private static final int AHEAD_MILLIS_MAX = 1_000;
 
+    /** A timer cannot fire before it is stored. */
+    private static final int AHEAD_BYTES_PER_MILLI_FOR_TIMERS = 128;
+
     private final EventConsumer<?> consumer;
     private final int number;
     private final WorkerHost host;
@@ -189,13 +192,18 @@ final class WorkerRun {
         Consumer<Tick> next = page.isLast()
                 ? later -> cycle.pause(() -> nextRead(later.uptime()), this::check)
                 : later -> cycle.pause(0, this::check);
-        // Hints make pages small, and must not multiply the writes of the position.
-        var ageMin = page.isLast()
-                ? Math.max(
-                        polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
-                        Math.min(AHEAD_MILLIS_MAX, lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI))
-                : 0;
-        cycle.awaitDeliveries(lanes.waitsUntil(), this::waitsForDeliveries, later -> finishPage(next, ageMin, later));
+        cycle.awaitDeliveries(
+                lanes.waitsUntil(),
+                this::waitsForDeliveries,
+                later -> finishPage(next, page.isLast() ? positionAgeMin() : 0, later));
+    }
+
+    /** Hints make pages small, and must not multiply the writes of the position. */
+    private long positionAgeMin() {
+        var bytesPerMilli = position.hasTimerChanges() ? AHEAD_BYTES_PER_MILLI_FOR_TIMERS : AHEAD_BYTES_PER_MILLI;
+        return Math.max(
+                polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
+                Math.min(AHEAD_MILLIS_MAX, lanes.ahead().sizeBytes() / bytesPerMilli));
     }
 
     private boolean waitsForDeliveries() {

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -289,6 +290,24 @@ class EarlyDeliveryTest {
         passFeed();
 
         assertThat(node.received).containsExactlyInAnyOrder("s1/1", "s1/2", "s2/1");
+    }
+
+    @Test
+    void a_busy_worker_stores_its_position_once_a_second_unless_a_timer_waits() {
+        node.start();
+        for (var n = 0; n < 100; n++) node.add("s" + n + "x".repeat(400), 1).hint("s" + n + "x".repeat(400));
+        var log = new PositionLog(node.store, VirtualNode.CONSUMER, node.store.workerOf("ledger/s1")).name();
+        LongSupplier writesInThreeSeconds = () -> {
+            var before = node.pass(2).store.head(log).join();
+            for (var n = 0; n < 30; n++) node.add("s1", 1).hint("s1").pass(0.1);
+            return node.store.head(log).join() - before;
+        };
+
+        assertThat(writesInThreeSeconds.getAsLong()).isBetween(3L, 4L);
+
+        node.reactions.put(
+                "s1", context -> VirtualNode.send(context.at(context.time().plusSeconds(60)), "a", "Add", 1));
+        assertThat(writesInThreeSeconds.getAsLong()).isGreaterThanOrEqualTo(30);
     }
 
     @Test
