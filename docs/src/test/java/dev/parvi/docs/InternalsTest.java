@@ -24,7 +24,9 @@ class InternalsTest {
             entry("DrainingAllocationStrategy", "passes the actor system on to Pekko's own strategy"),
             entry("Http2Heads", "decodes the headers of HTTP/2, so that a bad head fails only its request"),
             entry("Http2Layer", "assembles the stages of HTTP/2 around Http2Heads"),
-            entry("JournalPlugin", "answers writes itself, in the order of each entity and for each part"),
+            entry(
+                    "JournalPlugin",
+                    "answers writes itself, in the order of each entity and for each part; the public method is slower"),
             entry("JournalWriter", "measures journals without a persistent actor"),
             entry("ListedMembers", "recognises a remote actor by its class"),
             entry("LiveEntity", "reads the length of an entity's mailbox"),

@@ -38,6 +38,10 @@ final class ClusterSizesScenario {
     private static final int COMMANDS_OF_A_NODE = 25;
 
     private static final int ACCOUNTS_OF_A_NODE = 50;
+
+    /** Leaves out the background work, whose share grows on a slow machine. The inserts are batches, which count as "other". */
+    private static final String OF_COMMANDS = "other|.* account|SELECT (feed_epoch|fence)";
+
     private static final Duration COUNTED = Duration.ofSeconds(10);
 
     /** Workers poll less often, and nodes renew no leases, after 15 s without a command. */
@@ -77,7 +81,7 @@ final class ClusterSizesScenario {
                 begin = Rates.now();
                 var commands = loadEachNode(cluster);
                 var loaded = Rates.since(begin).print(nodes + " nodes with " + commands + " commands");
-                aCommand.add(loaded.statements(".*") * loaded.seconds() / commands);
+                aCommand.add(loaded.statements(OF_COMMANDS) * loaded.seconds() / commands);
             }
         }
         assertThat(aCommand).allSatisfy(statements -> assertThat(statements).isBetween(2.0, 1.2 * aCommand.get(0)));
