@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
@@ -288,9 +289,14 @@ public final class CommandSender implements DeliveryClient {
         return byReceiver.isEmpty() && arrived.isEmpty() && runs.isEmpty() && lists.isEmpty() && markers.isEmpty();
     }
 
-    /** Returns whether all commands wait for receivers that are not available. */
-    boolean isStalled() {
-        return isStalled || waitsElsewhere;
+    /** See {@link Delivery#isStalled}. */
+    boolean isStalled(Set<String> slowReceivers) {
+        if (waitsElsewhere || !isStalled) return waitsElsewhere;
+        var before = slowReceivers.size();
+        byReceiver.forEach((receiver, calls) -> {
+            if (calls.getFirst().isSlow()) slowReceivers.add(receiver);
+        });
+        return slowReceivers.size() == before;
     }
 
     /** Returns why the last attempt got no outcome, or an empty string. */

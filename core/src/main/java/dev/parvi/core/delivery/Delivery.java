@@ -4,6 +4,7 @@ import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.Failures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -93,9 +94,14 @@ public final class Delivery {
         return isOver;
     }
 
-    /** Returns whether the delivery only waits for receivers that are not available, and so causes no load. */
-    public boolean isStalled() {
-        return hasReturned && sender.isStalled();
+    /**
+     * Returns whether the delivery only waits, and so needs no place of its worker. The first delivery for each slow receiver keeps its place, or a
+     * store would get more work the slower it is.
+     *
+     * @param slowReceivers the receivers for which a delivery has a place; this method adds to them
+     */
+    public boolean isStalled(Set<String> slowReceivers) {
+        return hasReturned && sender.isStalled(slowReceivers);
     }
 
     /** Returns why the event must be delivered again, or null if it is handled. */

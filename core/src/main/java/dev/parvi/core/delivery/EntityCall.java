@@ -15,6 +15,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.RefusedCommand;
 import dev.parvi.protobuf.StepResult;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,6 +39,9 @@ final class EntityCall {
             DeliveryPlan plan,
             Map<String, RefusedCommand> earlierRejections) {}
 
+    /** An attempt that fails later than this was not refused, but has probably waited in a queue. */
+    private static final Duration REFUSAL_MAX = Duration.ofMillis(500);
+
     private final Scope scope;
     private final DeliveryContext context;
     private final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
@@ -49,6 +53,8 @@ final class EntityCall {
 
     private int attempts;
     private long retryAt;
+    private long slowAt;
+    private boolean isSlow;
     private String problem = "";
 
     /** The keys with which the command has searched for its earlier outcome; none if it keeps its key. */
@@ -100,6 +106,11 @@ final class EntityCall {
 
     boolean hasFailedAttempt() {
         return attempts > (attempt == null ? 0 : 1);
+    }
+
+    /** Returns whether the last failed attempt took long, so that the receiver may still work on it. */
+    boolean isSlow() {
+        return isSlow;
     }
 
     /** Returns why the last attempt got no outcome, or an empty string. */
@@ -240,6 +251,7 @@ final class EntityCall {
 
     private CompletableFuture<CommandOutcome> send(EntityCommand sent, Tick now) {
         attempts++;
+        slowAt = now.after(REFUSAL_MAX);
         var earlier = scope.earlierRejections.get(command.idempotencyKey());
         var known = earlier == null
                 ? early
@@ -273,6 +285,7 @@ final class EntityCall {
         else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);
         else {
             problem = describe() + ": " + outcome;
+            isSlow = now.uptime() >= slowAt;
             retryAt = now.after(RetryPolicy.pause(attempts));
         }
         return verdict == RetryPolicy.Verdict.FINAL ? outcome : null;

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Decides what the result of one attempt means for its sender. */
 public final class RetryPolicy {
-    /** The time limit of one attempt of a consumer, timer or connector. */
+    /** How long an attempt of a consumer, timer or connector may be executed. Its route may stop waiting for the answer sooner. */
     public static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(50);

@@ -213,9 +213,10 @@ final class Lanes {
         var free = deliveriesMax.getAsInt();
         var freeForRetries = free > 1 ? free / 2 : wasRetry && !ready.isEmpty() ? 0 : 1;
         var stalled = 0;
+        var slowReceivers = new HashSet<String>();
         for (var lane : active) {
             if (lane.state() instanceof Lane.Delivering running
-                    && running.delivery().isStalled()
+                    && running.delivery().isStalled(slowReceivers)
                     && ++stalled <= STALLED_MAX) continue;
             free--;
             if (lane.attempts() > 0) freeForRetries--;

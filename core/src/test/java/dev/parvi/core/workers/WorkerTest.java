@@ -9,6 +9,8 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions.Resolution;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.NotServing;
@@ -17,6 +19,7 @@ import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.RefusedCommand;
 import dev.parvi.protobuf.TopicMark;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -225,6 +228,48 @@ class WorkerTest {
         node.reactions.put("s/1", context -> send(context, "a", "Add", 1));
 
         assertThat(node.add("s", 1).start().pass(2).total("a")).isOne();
+    }
+
+    @Test
+    void receivers_that_answer_too_late_do_not_get_more_commands_at_a_time() {
+        var healthy = node.receiver;
+        for (var n = 0; n < 300; n++) {
+            var receiver = "slow" + n;
+            node.add("s" + n, 1).reactions.put("s" + n, context -> send(context, receiver, "Add", 1));
+        }
+        startAndTimeOutSlowReceivers();
+
+        assertThat(node.sent.stream().map(EntityCommand::id).distinct())
+                .hasSize(Workers.quarters().size() * node.deliveriesMax());
+        node.receiver = healthy;
+        node.pass(3);
+        for (var n = 0; n < 300; n++) assertThat(node.total("slow" + n)).isOne();
+    }
+
+    @Test
+    void one_receiver_that_answers_too_late_does_not_stop_the_healthy_ones() {
+        for (var n = 0; n < 300; n++)
+            node.add("s" + n, 1).reactions.put("s" + n, context -> send(context, "slow", "Add", 1));
+        node.add("s", 1).reactions.put("s/1", context -> send(context, "a", "Add", 1));
+        startAndTimeOutSlowReceivers();
+
+        assertThat(node.total("a")).isOne();
+    }
+
+    /** Lets half a minute pass, in which their attempts end without an answer. */
+    private void startAndTimeOutSlowReceivers() {
+        var healthy = node.receiver;
+        var attempts = new ArrayDeque<CompletableFuture<CommandOutcome>>();
+        node.receiver = command -> {
+            if (!command.id().startsWith("slow")) return healthy.ask(command);
+            attempts.add(new CompletableFuture<>());
+            return attempts.getLast();
+        };
+        node.start();
+        for (var round = 0; round < 10; round++) {
+            node.pass(3);
+            while (!attempts.isEmpty()) attempts.remove().complete(new OutcomeUnknown("no answer in time"));
+        }
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one command and retries it until its outcome is definite or the deadline has passed. This is safe only because every attempt
  * carries the same idempotency key: if one attempt was stored, the others return its outcome. A definite outcome counts whenever it
- * arrives, even from an attempt that has timed out.
+ * arrives, even from an attempt that has timed out here, unless the client has ended that attempt.
  *
  * <p>At the deadline, the outcome of the command is unknown if that of any attempt is unknown. Queries are an exception, because they store
  * nothing.

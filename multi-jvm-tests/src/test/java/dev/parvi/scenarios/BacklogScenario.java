@@ -1,0 +1,67 @@
+package dev.parvi.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.Fault;
+import dev.parvi.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A consumer has thousands of events to handle when the writes of its store begin to hang. Each event loads another account. */
+@NullMarked
+@Tag("long")
+class BacklogScenario {
+    private static final int TRANSFERS = 3_000;
+    private static final int DELIVERIES_MAX = 64;
+    private static final Duration ATTEMPT = Duration.ofSeconds(2);
+
+    @Test
+    void a_store_that_does_not_answer_gets_no_further_deliveries(@TempDir Path folder) throws Exception {
+        try (var cluster = TestCluster.start(folder, 1, List.of())) {
+            var bank = restarted(cluster, "off");
+            IntStream.range(0, TRANSFERS)
+                    .parallel()
+                    .forEach(n -> bank.command(
+                            "/transfer/t" + n + "/start", "{\"from\":\"payer" + n + "\",\"to\":\"bob\",\"amount\":1}"));
+            var busy = restarted(cluster, "on");
+            Bank.eventually().until(() -> entitiesIn(busy.node()) > DELIVERIES_MAX);
+
+            try (var connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("parvi.db"));
+                    var lock = connection.createStatement()) {
+                lock.execute("PRAGMA busy_timeout = 60000");
+                lock.execute("BEGIN IMMEDIATE");
+                Thread.sleep(ATTEMPT.multipliedBy(2).toMillis());
+                var before = entitiesIn(busy.node());
+                Thread.sleep(ATTEMPT.multipliedBy(4).toMillis());
+
+                assertThat(before).as("entities before the end of the backlog").isLessThan(TRANSFERS);
+                assertThat(entitiesIn(busy.node())).isLessThanOrEqualTo(before + DELIVERIES_MAX);
+            }
+            IntStream.range(0, TRANSFERS)
+                    .forEach(n -> Bank.eventually().until(() -> busy.status("t" + n), Bank.REFUSED::equals));
+        }
+    }
+
+    private static Bank restarted(TestCluster cluster, String consumers) {
+        cluster.apply(Fault.terminate("A"));
+        cluster.set(Map.of("parvi.node.consumers", consumers));
+        cluster.apply(Fault.restart("A"));
+        return new Bank(cluster.node("A"));
+    }
+
+    private static int entitiesIn(TestNode node) throws IOException {
+        var status = TestNode.send("GET", node.managementUrl() + "/status", "").body();
+        return new ObjectMapper().readTree(status).at("/entities/live").asInt();
+    }
+}
