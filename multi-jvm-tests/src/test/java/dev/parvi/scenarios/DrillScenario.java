@@ -1,6 +1,7 @@
 package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,32 @@ class DrillScenario {
     }
 
     @Test
+    @Tag("long")
+    void a_drill_awaits_the_end_of_a_full_heap_and_names_the_kinds_that_it_has_no_time_for() throws Exception {
+        var drill = drill("--seed=42", "--seconds=27", "--nodes=1", "--type=account", "--only=heap", "--only=restore");
+
+        assertThat(drill.exit).as(drill.output).isZero();
+        assertThat(drill.output).contains("A ended on its own, with exit code 3", "Not reached in time: restore.");
+        assertThat(folder).isDirectoryNotContaining("glob:**/parvi-drill*");
+    }
+
+    /** No fault fits into this time. */
+    @Test
+    @Tag("long")
+    void a_node_that_crashes_without_a_fault_fails_the_drill_and_leaves_its_log() throws Exception {
+        var process = start("--seed=1", "--seconds=10", "--nodes=1", "--type=account", "--only=restore");
+        await().atMost(10, TimeUnit.MINUTES)
+                .until(() -> !process.isAlive()
+                        || Files.readString(folder.resolve("output")).contains("All failures"));
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        var drill = resultOf(process);
+
+        assertThat(drill.exit).as(drill.output).isOne();
+        assertThat(drill.output).contains("with exit code 137 without a fault");
+        assertThat(folder).isDirectoryContaining("glob:**/parvi-drill*");
+    }
+
+    @Test
     void an_invalid_option_is_reported_in_one_sentence() throws Exception {
         var drill = drill("--type", "room", "--send", "hold {\"nights\": \"many\"}");
 
@@ -59,7 +86,10 @@ class DrillScenario {
     }
 
     private Drill drill(String... options) throws IOException, InterruptedException {
-        var report = folder.resolve("report.html");
+        return resultOf(start(options));
+    }
+
+    private Process start(String... options) throws IOException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
@@ -71,13 +101,18 @@ class DrillScenario {
                 System.getProperty("java.class.path"),
                 "dev.parvi.testkit.drill.DrillCommand"));
         command.addAll(List.of(options));
-        command.addAll(List.of("--json", "--report", report.toString()));
+        command.addAll(
+                List.of("--json", "--report", folder.resolve("report.html").toString()));
+        return new ProcessBuilder(command)
+                .redirectOutput(folder.resolve("answer").toFile())
+                .redirectError(folder.resolve("output").toFile())
+                .start();
+    }
+
+    private Drill resultOf(Process process) throws IOException, InterruptedException {
+        var report = folder.resolve("report.html");
         var answer = folder.resolve("answer");
         var output = folder.resolve("output");
-        var process = new ProcessBuilder(command)
-                .redirectOutput(answer.toFile())
-                .redirectError(output.toFile())
-                .start();
         if (!process.waitFor(10, TimeUnit.MINUTES)) process.destroyForcibly().waitFor();
         System.out.println(Files.readString(output));
         return new Drill(

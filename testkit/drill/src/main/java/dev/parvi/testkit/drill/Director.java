@@ -1,5 +1,6 @@
 package dev.parvi.testkit.drill;
 
+import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
@@ -13,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -26,6 +29,7 @@ final class Director {
     private static final Duration READY_MAX = Duration.ofMinutes(15);
 
     private static final int STARTS_MAX = 10;
+    private static final Duration FULL_HEAP_MAX = Duration.ofMinutes(3);
 
     private final TestCluster cluster;
     private final List<String> names;
@@ -37,7 +41,8 @@ final class Director {
     /** The repairs of the faults that are active. */
     private final Set<Fault> undos = new LinkedHashSet<>();
 
-    private final Set<String> failures = new LinkedHashSet<>();
+    private final Set<String> failures = new CopyOnWriteArraySet<>();
+    private final List<String> crashes = new CopyOnWriteArrayList<>();
     /** The nodes that do not start. Nothing waits for them again. */
     private final Set<String> givenUp = new TreeSet<>();
 
@@ -45,6 +50,7 @@ final class Director {
     private Duration late = Duration.ZERO;
     private Duration broken = Duration.ZERO;
     private volatile boolean isStopped;
+    private volatile boolean isInEpisode;
 
     /**
      * @param onFrozen receives the name of a node after it is frozen, and again before it is thawed
@@ -67,6 +73,11 @@ final class Director {
         return List.copyOf(failures);
     }
 
+    /** Returns a sentence for each node that ended during its start, or during a fault that need not end it. */
+    List<String> crashes() {
+        return List.copyOf(crashes);
+    }
+
     /**
      * Executes the episodes that fit into the time. If nodes take longer than expected, all later steps are delayed by as much. An episode
      * that would begin after the end is skipped.
@@ -87,12 +98,15 @@ final class Director {
 
     private void play(Episode episode) throws InterruptedException {
         var begun = log.elapsed();
+        isInEpisode = true;
         for (var step : episode.steps()) {
             if (!waitUntil(step.at().plus(late), false)) break;
             late = max(late, log.elapsed().minus(step.at()));
             if (step instanceof Episode.FaultStep failing) apply(failing.fault());
             else if (step instanceof Episode.TaskStep planned) perform(planned.task(), planned.seed());
         }
+        detectExits();
+        isInEpisode = false;
         broken = broken.plus(log.elapsed().minus(begun));
     }
 
@@ -127,14 +141,32 @@ final class Director {
         }
     }
 
-    /** Detects nodes that ended on their own. Thread-safe. */
-    void detectExits() {
+    /** Detects nodes that ended on their own. A removal may follow the repair of its cause. Thread-safe. */
+    synchronized void detectExits() {
         for (var name : names) {
             if (cluster.node(name).isAlive() || !down.add(name)) continue;
             var code = cluster.node(name).exitCode();
             var why = code == 0 && isStopped ? ": it received a signal to stop, such as Ctrl-C in a terminal" : "";
             log.note(DrillLog.Type.EXITED, name, name + " ended on its own, with exit code " + code + why);
+            if (code == StartFailure.Exit.REMOVED.code() || isStopped) continue;
+            if (isInEpisode) crashes.add(exitOf(name, code) + " during a fault.");
+            else failures.add(exitOf(name, code) + " without a fault");
         }
+    }
+
+    private String exitOf(String name, int code) {
+        return name + " ended at " + DrillLog.clock(log.elapsed()) + " with exit code " + code;
+    }
+
+    /** The heap fills in the background. A restart before the exit would hide a node that hangs. */
+    private void awaitFullHeap(String name) throws InterruptedException {
+        var node = cluster.node(name);
+        var until = log.elapsed().plus(FULL_HEAP_MAX);
+        while (node.isAlive() && !isStopped && log.elapsed().compareTo(until) < 0)
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        if (!node.isAlive())
+            log.note(DrillLog.Type.EXITED, name, name + " ended on its own, with exit code " + node.exitCode());
+        else if (!isStopped) failures.add(name + " did not end although its heap was full");
     }
 
     /** Detects nodes that ended on their own and starts them again. */
@@ -188,6 +220,7 @@ final class Director {
             var ended = missing.stream()
                     .filter(name -> !cluster.node(name).isAlive())
                     .toArray(String[]::new);
+            for (var name : ended) crashes.add(exitOf(name, cluster.node(name).exitCode()) + " during its start.");
             if (ended.length == 0) Thread.sleep(POLL_INTERVAL.toMillis());
             else if (++starts <= STARTS_MAX) launch(Fault.restart(ended));
         }
@@ -229,6 +262,8 @@ final class Director {
         // Marked before the fault is applied, so that {@link #detectExits} does not report a node that ended on its
         // own.
         nodeOf(Fault::kill, fault).or(() -> nodeOf(Fault::terminate, fault)).ifPresent(down::add);
+        var exhausted = nodeOf(Fault::exhaustHeap, fault);
+        exhausted.ifPresent(down::add);
         if (endsAll(fault)) down.addAll(names);
         var begun = System.nanoTime();
         try {
@@ -236,6 +271,7 @@ final class Director {
         } catch (IllegalStateException unready) {
             failures.add(fault + ": " + firstLine(unready));
         }
+        if (exhausted.isPresent()) awaitFullHeap(exhausted.get());
         if (fault.equals(Fault.startStore())) noteReady("store", "the store", begun);
         nodeOf(Fault::freeze, fault).ifPresent(onFrozen);
         if (fault.equals(Fault.failDisk())) hasFailedDisk = true;

@@ -59,6 +59,7 @@ final class Drill {
     private final SignedInClient client;
     private final Set<Needs> allowed = EnumSet.noneOf(Needs.class);
     private final Set<Needs> needed = EnumSet.noneOf(Needs.class);
+    private final List<FaultKind> kinds;
     private final FaultSchedule schedule;
     private final History history = new History();
     private final AnswerCounts tally = new AnswerCounts();
@@ -83,7 +84,7 @@ final class Drill {
         this.config = plan.config();
         for (var needs : Needs.values()) if (missing(needs).isEmpty()) allowed.add(needs);
         this.ownCheckers = ownCheckers(entities);
-        var kinds = chosen(FaultSchedule.kinds(plan.nodes(), allowed)).stream()
+        this.kinds = chosen(FaultSchedule.kinds(plan.nodes(), allowed)).stream()
                 .filter(kind -> missing(kind).isEmpty())
                 .toList();
         if (kinds.isEmpty())
@@ -151,6 +152,12 @@ final class Drill {
         var running = director;
         if (running != null) running.stop();
         return true;
+    }
+
+    /** Returns whether a node has ended for a reason that only its log tells. */
+    boolean hasCrashes() {
+        var running = director;
+        return running != null && !running.crashes().isEmpty();
     }
 
     Plan plan() {
@@ -233,7 +240,7 @@ final class Drill {
                 Stream.of(running.failures(), unhandled, unreadable)
                         .flatMap(List::stream)
                         .toList(),
-                Stream.of(skipped(), unreached(played), unread)
+                Stream.of(skipped(), unreached(played), running.crashes(), unread)
                         .flatMap(List::stream)
                         .toList(),
                 tally.oddities(),
@@ -248,12 +255,12 @@ final class Drill {
 
     /** Returns a sentence with the kinds of faults of which no episode was played, if there are any. */
     private List<String> unreached(int played) {
-        var kinds = new LinkedHashSet<String>();
-        schedule.episodes().forEach(episode -> kinds.add(episode.kind().option()));
+        var left = new LinkedHashSet<String>();
+        kinds.forEach(kind -> left.add(kind.option()));
         schedule.episodes().stream()
                 .limit(played)
-                .forEach(episode -> kinds.remove(episode.kind().option()));
-        return kinds.isEmpty() ? List.of() : List.of("Not reached in time: " + String.join(", ", kinds) + ".");
+                .forEach(episode -> left.remove(episode.kind().option()));
+        return left.isEmpty() ? List.of() : List.of("Not reached in time: " + String.join(", ", left) + ".");
     }
 
     /** Waits until all commands have an outcome and all streams have caught up, with all nodes up, and checks the history. */

@@ -122,7 +122,7 @@ public final class DrillCommand implements Callable<Integer> {
         System.setProperty(ProcessNode.OWN_SESSIONS, "true");
         try {
             var result = drill.run();
-            if (!result.passed()) return result.keeping(folder);
+            if (!result.passed() || drill.hasCrashes()) return result.keeping(folder);
             remove(folder);
             return result;
         } catch (UnusableStore failure) {
