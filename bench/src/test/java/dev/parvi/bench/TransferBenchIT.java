@@ -15,21 +15,23 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
 class TransferBenchIT {
     @TempDir
     Path folder;
 
     @Test
+    @Tag("long")
     void a_process_and_the_sample_transfer_take_no_more_work_than_the_manual_says() throws IOException {
         var figures = run("--count", "--peers=process,consumer");
 
         assertThat(Figures.of("commits", figures)).containsExactly(6, 5);
         assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(6);
+        assertThat(Figures.of("round trips", figures)[1]).isLessThanOrEqualTo(18);
     }
 
     @Test
+    @Tag("benchmark")
     void a_short_run_measures_the_other_products_and_finds_the_right_balances() throws IOException {
         var figures = run("--peers=dbos,restate", "--warm-seconds=1", "--seconds=1", "--turns=1");
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaFaultIT {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("parvi.kafka.fault-seconds", 60));
     private static final Duration CONTROL_TIME = Duration.ofMinutes(1);
+    private static final int CONTROL_ROUNDS_MAX = 5;
     private static final Duration SETTLED_MAX = Duration.ofMinutes(5);
     private static final int ACCOUNTS = 40;
     private static final int LINES_SHOWN = 100;
@@ -45,6 +46,7 @@ class KafkaFaultIT {
 
     private KafkaServer broker;
     private Topics topics;
+    private int written;
 
     @BeforeEach
     void start() {
@@ -63,16 +65,18 @@ class KafkaFaultIT {
     void each_record_is_applied_once_or_a_dead_letter_and_each_event_is_in_its_topic_once() throws Exception {
         var checker = run(
                 TIME,
+                1,
                 "{topic = deposits, entity = account, method = Deposit, dead-letters = refused}",
                 "{topic = withdrawals, entity = account, method = Withdraw, dead-letters = refused}");
         assertThat(checker.faults()).isEmpty();
         assertThat(checker.refused()).as("dead letters").isPositive();
     }
 
-    /** A negative control: the checker must find records that are applied twice. */
+    /** A negative control: the checker must find records that are applied twice. The failures of one round may all fall between two records. */
     @Test
     void records_without_idempotency_keys_are_applied_twice() throws Exception {
-        var checker = run(CONTROL_TIME, "{topic = deposits, handler = \"" + Careless.class.getName() + "\"}");
+        var checker = run(
+                CONTROL_TIME, CONTROL_ROUNDS_MAX, "{topic = deposits, handler = \"" + Careless.class.getName() + "\"}");
         assertThat(checker.faults()).anyMatch(fault -> fault.contains("has 2 effects"));
     }
 
@@ -87,7 +91,8 @@ class KafkaFaultIT {
         }
     }
 
-    private Checker run(Duration time, String... in) throws Exception {
+    /** Runs rounds of this length, until the checker has found a fault. */
+    private Checker run(Duration time, int roundsMax, String... in) throws Exception {
         var settings = List.of(
                 "--set",
                 "parvi.kafka.servers=" + broker.address(),
@@ -96,21 +101,24 @@ class KafkaFaultIT {
                 "--set",
                 "parvi.kafka.out=[{entity = account, topic = ledger, exactly-once = on}]");
         try (var cluster = TestCluster.start(folder.resolve("nodes"), 3, settings)) {
-            var end = System.nanoTime() + time.toNanos();
-            var load = CompletableFuture.runAsync(() -> writeUntil(end, in.length > 1));
             var random = new Random(42);
-            while (System.nanoTime() < end) fail(cluster, random);
-            load.join();
-            return settled(cluster);
+            for (var round = 1; ; round++) {
+                var end = System.nanoTime() + time.toNanos();
+                var load = CompletableFuture.runAsync(() -> writeUntil(end, in.length > 1));
+                while (System.nanoTime() < end) fail(cluster, random);
+                load.join();
+                var checker = settled(cluster);
+                if (round == roundsMax || !checker.faults().isEmpty()) return checker;
+            }
         }
     }
 
     /** Withdrawals are rejected if the balance is too low. */
     private void writeUntil(long end, boolean withdraws) {
         var random = new Random(7);
-        for (var n = 1; System.nanoTime() < end; n++) {
+        while (System.nanoTime() < end) {
             var topic = withdraws && random.nextBoolean() ? "withdrawals" : "deposits";
-            topics.send(topic, "a" + random.nextInt(ACCOUNTS), "{\"amount\": " + n + "}");
+            topics.send(topic, "a" + random.nextInt(ACCOUNTS), "{\"amount\": " + ++written + "}");
             pause(RECORD_PAUSE);
         }
     }
