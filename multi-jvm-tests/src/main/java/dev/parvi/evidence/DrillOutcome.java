@@ -11,6 +11,7 @@ import java.util.List;
 /**
  * The result that a drill reports.
  *
+ * @param hasViolations whether a checker has failed the drill, and not only a node that crashed or did not start
  * @param broken the total duration of failures
  * @param others the number of violations that have no field of their own
  * @param longestWait the longest time that a command took, including retries
@@ -18,6 +19,7 @@ import java.util.List;
  */
 record DrillOutcome(
         boolean passed,
+        boolean hasViolations,
         Duration broken,
         long faults,
         long acknowledged,
@@ -39,8 +41,10 @@ record DrillOutcome(
         var twice = number(violations, "twice");
         var order = number(violations, "order");
         var wrongEntity = number(violations, "wrong entity");
+        var passed = result.getFieldsOrThrow("passed").getBoolValue();
         return new DrillOutcome(
-                result.getFieldsOrThrow("passed").getBoolValue(),
+                passed,
+                !passed && all > number(violations, "repair"),
                 seconds(result, "faultSeconds"),
                 number(result, "faults"),
                 number(result, "acknowledged"),
@@ -61,6 +65,7 @@ record DrillOutcome(
         all.addAll(other.sentences);
         return new DrillOutcome(
                 passed && other.passed,
+                hasViolations || other.hasViolations,
                 broken.plus(other.broken),
                 faults + other.faults,
                 acknowledged + other.acknowledged,

@@ -163,7 +163,7 @@ final class Safety {
         }
 
         boolean isDetected(DrillOutcome outcome) {
-            return this == UNFENCED ? outcome.lost() + outcome.twice() > 0 : !outcome.passed();
+            return this == UNFENCED ? outcome.lost() + outcome.twice() > 0 : outcome.hasViolations();
         }
     }
 
@@ -181,7 +181,7 @@ final class Safety {
 
         /** Returns whether the result is as expected. A skipped drill proves nothing, but is not a failure. */
         boolean isGood() {
-            return outcome == null || outcome.passed() != isControl;
+            return outcome == null || (isControl ? outcome.hasViolations() : outcome.passed());
         }
     }
 }

@@ -59,6 +59,14 @@ class DrillOutcomeTest {
     }
 
     @Test
+    void a_crash_does_not_satisfy_a_control() {
+        var crashed = DrillOutcome.of(JSON.replaceAll(":[1-6],", ":0,"));
+
+        assertThat(crashed.others()).isEqualTo(7);
+        assertThat(new Safety.Row("a control", crashed, true, "").isGood()).isFalse();
+    }
+
+    @Test
     void the_list_of_fault_kinds_is_parsed() {
         assertThat(FaultKinds.all()).anySatisfy(faultKind -> {
             assertThat(faultKind.name()).isEqualTo("kill-two");

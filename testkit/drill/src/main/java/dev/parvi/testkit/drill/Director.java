@@ -31,6 +31,9 @@ final class Director {
     private static final int STARTS_MAX = 10;
     private static final Duration FULL_HEAP_MAX = Duration.ofMinutes(3);
 
+    /** A fault may still end a node this long after its repair: on SQLite, the others kill a removed node that holds the lock. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(10);
+
     private final TestCluster cluster;
     private final List<String> names;
     private final DrillLog log;
@@ -51,6 +54,7 @@ final class Director {
     private Duration broken = Duration.ZERO;
     private volatile boolean isStopped;
     private volatile boolean isInEpisode;
+    private volatile Duration calmAt = Duration.ZERO;
 
     /**
      * @param onFrozen receives the name of a node after it is frozen, and again before it is thawed
@@ -105,7 +109,7 @@ final class Director {
             if (step instanceof Episode.FaultStep failing) apply(failing.fault());
             else if (step instanceof Episode.TaskStep planned) perform(planned.task(), planned.seed());
         }
-        detectExits();
+        calmAt = log.elapsed().plus(AFTERMATH);
         isInEpisode = false;
         broken = broken.plus(log.elapsed().minus(begun));
     }
@@ -141,17 +145,22 @@ final class Director {
         }
     }
 
-    /** Detects nodes that ended on their own. A removal may follow the repair of its cause. Thread-safe. */
-    synchronized void detectExits() {
+    /** Detects nodes that ended on their own. Thread-safe. */
+    void detectExits() {
         for (var name : names) {
             if (cluster.node(name).isAlive() || !down.add(name)) continue;
             var code = cluster.node(name).exitCode();
             var why = code == 0 && isStopped ? ": it received a signal to stop, such as Ctrl-C in a terminal" : "";
             log.note(DrillLog.Type.EXITED, name, name + " ended on its own, with exit code " + code + why);
-            if (code == StartFailure.Exit.REMOVED.code() || isStopped) continue;
-            if (isInEpisode) crashes.add(exitOf(name, code) + " during a fault.");
-            else failures.add(exitOf(name, code) + " without a fault");
+            if (why.isEmpty()) judgeExit(name, code);
         }
+    }
+
+    /** A node may learn of its removal long after the repair. */
+    private void judgeExit(String name, int code) {
+        if (code == StartFailure.Exit.REMOVED.code()) return;
+        if (isInEpisode || isStopped || log.elapsed().compareTo(calmAt) < 0) crashes.add(exitOf(name, code) + ".");
+        else failures.add(exitOf(name, code) + " without a fault");
     }
 
     private String exitOf(String name, int code) {
@@ -253,6 +262,9 @@ final class Director {
             if (!names.containsAll(started)) fault.undo().ifPresent(undos::add);
             return;
         }
+        for (var added : nodesOf("remove", fault))
+            if (!cluster.node(added).isAlive())
+                judgeExit(added, cluster.node(added).exitCode());
         var thawed = nodeOf(Fault::thaw, fault);
         if (thawed.isPresent()) {
             onFrozen.accept(thawed.get());
@@ -292,8 +304,12 @@ final class Director {
     }
 
     private static Set<String> started(Fault fault) {
+        return nodesOf("restart|add", fault);
+    }
+
+    private static Set<String> nodesOf(String verbs, Fault fault) {
         var words = List.of(fault.toString().split(" "));
-        return words.get(0).matches("restart|add") ? Set.copyOf(words.subList(1, words.size())) : Set.of();
+        return words.get(0).matches(verbs) ? Set.copyOf(words.subList(1, words.size())) : Set.of();
     }
 
     /** Returns false if the drill is to end early. */

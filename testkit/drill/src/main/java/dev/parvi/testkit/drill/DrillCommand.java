@@ -48,7 +48,7 @@ import sun.misc.Signal;
             "  parvi drill --minutes 10 --store postgres         starts a server, which fails as well",
             "  parvi drill --send 'deposit {\"amount\": 1}' --send 'withdraw {\"amount\": 1}'",
             "",
-            "Exit codes: 0 no violation, 1 violations, 2 invalid option or setting, 3 folder or store",
+            "Exit codes: 0 no violation, 1 violation or crash, 2 invalid option or setting, 3 folder or store",
             "not usable."
         })
 public final class DrillCommand implements Callable<Integer> {
