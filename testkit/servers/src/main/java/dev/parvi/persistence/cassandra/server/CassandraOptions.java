@@ -40,7 +40,7 @@ public record CassandraOptions(
         environments = Map.copyOf(environments);
     }
 
-    /** Returns the defaults: free ports, a heap of 512 MB, and the settings of a production server. */
+    /** Returns the defaults: free ports, a heap of 512 MB, and Cassandra's periodic commit log, for which no write waits. */
     public static CassandraOptions standard() {
         return new CassandraOptions(0, 512, CommitLogSync.PERIODIC, false, Map.of(), Map.of());
     }
