@@ -9,8 +9,10 @@ import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,35 @@ class SlowNodeScenario {
 
         assertThat(other(cluster, paused).logged()).doesNotContain("its entities move");
         assertThat(new Bank(cluster.node(paused)).balance("a")).isZero();
+    }
+
+    /** Both pauses are within the first 30 seconds of the member, and much longer than the five seconds that a silent node has. */
+    @Test
+    @ClusterTest(settings = QUIET)
+    void a_new_member_may_be_silent_until_it_has_started(TestCluster cluster) throws IOException {
+        var name = youngest(cluster);
+        var observer = other(cluster, name);
+        var logged = Files.readString(observer.log()).length();
+        var restart = CompletableFuture.runAsync(() -> cluster.apply(Fault.restart(name)));
+        await().atMost(WITHIN)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> Files.readString(observer.log()).indexOf("has joined", logged) >= 0);
+        var node = cluster.process(name);
+
+        node.freeze();
+        await().pollDelay(Duration.ofSeconds(10)).atMost(WITHIN).until(() -> true);
+        node.thaw();
+
+        assertThat(restart).succeedsWithin(WITHIN);
+        assertThat(deposit(cluster, name, 3)).isEqualTo(3);
+        assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
+
+        node.freeze();
+        await().pollDelay(Duration.ofSeconds(10)).atMost(WITHIN).until(() -> true);
+        node.thaw();
+
+        await().atMost(WITHIN).until(() -> !node.isAlive());
+        assertThat(node.exitCode()).isEqualTo(REMOVED);
     }
 
     /** Delays all that the node sends to the others. */

@@ -295,7 +295,7 @@ final class NodeStarter {
         });
         tasks.backUp(shutdown);
         tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
-        tasks.watchOtherNodes();
+        tasks.watchOtherNodes(readiness);
         tasks.updateMetrics(readiness, positions, processes);
         entry.join(node.contactPoint(), FormationSettings.seedNodes(config));
         if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));

@@ -96,10 +96,14 @@ final class NodeTasks {
                 () -> termination.thenRun(PeriodicTask.inBackground("first-positions", attempt)::close));
     }
 
-    void watchOtherNodes() {
+    void watchOtherNodes(Readiness readiness) {
         var system = node.system();
-        termination.thenRun(FailureWatch.start(
-                system, node.settings().outboundHost(), () -> LocalNodes.takeCrashed(directory))::close);
+        termination.thenRun(
+                FailureWatch.start(
+                        system,
+                        node.settings().outboundHost(),
+                        readiness.started(),
+                        () -> LocalNodes.takeCrashed(directory))::close);
         Supplier<Duration> stalled = () -> node.store().stats().stalled();
         termination.thenRun(StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), system)::close);
     }

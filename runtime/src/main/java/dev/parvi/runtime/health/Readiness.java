@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -36,10 +38,10 @@ public final class Readiness {
     private final String probeId;
     private final Duration timeout;
     private final Duration tolerance;
+    private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
     private volatile Verdict last = Verdict.notReady("the node is starting");
     private volatile boolean isPositioned;
     private volatile boolean isDraining;
-    private volatile boolean hasAnswered;
     private volatile long answeredNanos;
 
     public Readiness(
@@ -72,6 +74,11 @@ public final class Readiness {
         isPositioned = true;
     }
 
+    /** Completes when a check first gets its answers, even if the warm-up has not ended. */
+    public CompletionStage<Void> started() {
+        return firstAnswer;
+    }
+
     /** Marks the node as not ready from now on. */
     public void drain() {
         isDraining = true;
@@ -99,13 +106,13 @@ public final class Readiness {
         var verdict = roundTrip();
         if (verdict.isReady()) {
             answeredNanos = System.nanoTime();
-            hasAnswered = true;
+            firstAnswer.complete(null);
         }
         return !verdict.isReady() && !isTolerable() ? verdict : isWarm ? Verdict.READY : WARMING_UP;
     }
 
     private boolean isTolerable() {
-        return hasAnswered && System.nanoTime() - answeredNanos < tolerance.toNanos();
+        return firstAnswer.isDone() && System.nanoTime() - answeredNanos < tolerance.toNanos();
     }
 
     private Verdict roundTrip() {

@@ -21,7 +21,10 @@ final class DelayEvidence<N> {
     /** The interval of requests, reports and evaluations. */
     static final Duration ROUND = Duration.ofMillis(250);
 
-    /** A node that has just joined still loads its classes. It would be just as slow after a restart, so only its silence counts meanwhile. */
+    /**
+     * A node that has just joined still loads its classes. It would be just as slow after a restart, so only its silence counts meanwhile, and only
+     * once it has started.
+     */
     static final Duration WARM_UP = Duration.ofSeconds(30);
 
     /** The number of nodes that each node asks while all answer in time. */
@@ -29,14 +32,19 @@ final class DelayEvidence<N> {
 
     private final long pauseNanos;
     private final long toleranceNanos;
+    private final long excuseNanosMax;
     private final Map<N, Peer> peers = new HashMap<>();
     private long evaluated;
+    private long allReachable;
     private long alertNanos;
 
-    /** @param tolerance how long a node may be late */
-    DelayEvidence(Duration acceptablePause, Duration tolerance) {
-        this.pauseNanos = acceptablePause.toNanos();
-        this.toleranceNanos = tolerance.toNanos();
+    /** The nodes that have not finished their start. */
+    record Starting<N>(Set<N> others, boolean includesSelf) {}
+
+    DelayEvidence(FailureSettings settings) {
+        this.pauseNanos = settings.acceptablePause().toNanos();
+        this.toleranceNanos = settings.stableAfter().toNanos();
+        this.excuseNanosMax = settings.excuseMax().toNanos();
     }
 
     void onAnswer(N node, long requested, long now) {
@@ -81,19 +89,26 @@ final class DelayEvidence<N> {
      * @param others all nodes except this one
      * @param unreachable those whose heartbeats are missing
      */
-    Verdict<N> evaluate(Set<N> others, Set<N> unreachable, long now) {
+    Verdict<N> evaluate(Set<N> others, Set<N> unreachable, Starting<N> starting, long now) {
+        if (unreachable.isEmpty() || peers.isEmpty()) allReachable = now;
         peers.keySet().retainAll(others);
         others.forEach(node -> peers.computeIfAbsent(node, added -> new Peer(now)));
         var isAlert = !unreachable.isEmpty() || peers.values().stream().anyMatch(peer -> peer.isOverdue(now));
-        var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>(), isAlert);
+        var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), isAlert);
         peers.forEach((node, peer) -> {
+            var isSilent = unreachable.contains(node);
+            var mayExcuse = peer.isNew(now) && now - allReachable < excuseNanosMax;
+            var isExcused = mayExcuse && starting.others.contains(node);
+            if (isExcused) verdict.excused.add(node);
+            // A starting node also misses the answers of healthy nodes, and the resolver would remove them with it.
+            var isTroubled = isSilent || peer.isLate(now) || peer.accusesAny(now);
+            if (isTroubled && (isExcused || (mayExcuse && starting.includesSelf))) verdict.suspected.add(node);
             if (!peer.isLate(now)) {
                 peer.lateNanos = 0;
                 return;
             }
             verdict.late.add(node);
-            var isWarmingUp = now - peer.joined < WARM_UP.toNanos() && !unreachable.contains(node);
-            if (isWarmingUp || !isAgreed(node, now)) return;
+            if (isExcused || (peer.isNew(now) && !isSilent) || !isAgreed(node, now)) return;
             verdict.suspected.add(node);
             peer.lateNanos += now - evaluated;
             if (peer.lateNanos > toleranceNanos) verdict.lost.add(node);
@@ -110,11 +125,12 @@ final class DelayEvidence<N> {
 
     /**
      * @param late the nodes that are late for this one
-     * @param suspected those that are late for a majority
-     * @param lost those that have been so for too long
+     * @param suspected the nodes that the resolver must wait for: they are late for a majority, or a start explains their trouble
+     * @param excused the starting nodes that may still be silent
+     * @param lost the nodes that have been late for a majority for too long
      * @param isAlert whether an answer is missing, so that all nodes should ask all others
      */
-    record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> lost, boolean isAlert) {}
+    record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> excused, Set<N> lost, boolean isAlert) {}
 
     private final class Peer {
         private final long joined;
@@ -148,8 +164,16 @@ final class DelayEvidence<N> {
             return isLate(now) || !isAssumed && now - requested > ROUND.toNanos() * 5 / 2;
         }
 
+        boolean isNew(long now) {
+            return now - joined < WARM_UP.toNanos();
+        }
+
+        boolean accusesAny(long now) {
+            return !report.isEmpty() && now - reported <= pauseNanos + ROUND.toNanos();
+        }
+
         boolean confirms(N node, long now) {
-            return !isLate(now) && report.contains(node) && now - reported <= pauseNanos + ROUND.toNanos();
+            return !isLate(now) && accusesAny(now) && report.contains(node);
         }
     }
 }

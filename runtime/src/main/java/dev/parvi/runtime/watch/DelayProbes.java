@@ -2,8 +2,11 @@ package dev.parvi.runtime.watch;
 
 import dev.parvi.protobuf.DelayProbe;
 import dev.parvi.protobuf.DelayReport;
+import dev.parvi.runtime.watch.DelayEvidence.Starting;
 import dev.parvi.sharding.ListedMembers;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.AbstractActorWithTimers;
@@ -14,6 +17,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
+import org.apache.pekko.cluster.ClusterEvent.MemberUp;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
@@ -25,9 +29,13 @@ final class DelayProbes extends AbstractActorWithTimers {
     private final Cluster cluster = Cluster.get(system);
     private final Departures departures = new Departures(system);
     private final FailureDetector<Long> detector;
+    private final Set<Long> startedNodes = new HashSet<>();
+    private final DelayReport.Builder ownReport =
+            DelayReport.newBuilder().setObserver(cluster.selfUniqueAddress().longUid());
 
     private enum Signal {
         UP,
+        STARTED,
         ROUND
     }
 
@@ -36,16 +44,17 @@ final class DelayProbes extends AbstractActorWithTimers {
     }
 
     /** Starts the actor on the resolver's dispatcher, where requests cannot delay it. It stops with the actor system. */
-    static void start(ActorSystem system, FailureDetector<Long> detector) {
+    static void start(ActorSystem system, FailureDetector<Long> detector, CompletionStage<Void> started) {
         var cluster = Cluster.get(system);
         var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector));
-        system.actorOf(props.withDispatcher(cluster.settings().UseDispatcher()), NAME);
+        var actor = system.actorOf(props.withDispatcher(cluster.settings().UseDispatcher()), NAME);
+        var unused = started.thenRun(() -> actor.tell(Signal.STARTED, actor));
     }
 
     @Override
     public void preStart() {
         var self = getSelf();
-        cluster.subscribe(self, MemberRemoved.class);
+        cluster.subscribe(self, MemberUp.class, MemberRemoved.class);
         cluster.registerOnMemberUp(() -> self.tell(Signal.UP, self));
     }
 
@@ -55,10 +64,12 @@ final class DelayProbes extends AbstractActorWithTimers {
                 .matchEquals(
                         Signal.UP,
                         up -> getTimers().startTimerWithFixedDelay(Signal.ROUND, Signal.ROUND, DelayEvidence.ROUND))
+                .matchEquals(Signal.STARTED, started -> onStarted())
                 .matchEquals(Signal.ROUND, round -> advance())
                 .match(ActorIdentity.class, answer -> onAnswer(DelayProbe.parseFrom((byte[]) answer.correlationId())))
                 .match(byte[].class, report -> onReport(DelayReport.parseFrom(report)))
                 .match(String.class, report -> onReport(fromEarlierRelease(report)))
+                .match(MemberUp.class, event -> announceStart(event.member()))
                 .match(MemberRemoved.class, this::onRemoved)
                 .match(CurrentClusterState.class, initial -> {})
                 .build();
@@ -66,7 +77,9 @@ final class DelayProbes extends AbstractActorWithTimers {
 
     private void advance() {
         var now = System.nanoTime();
-        var round = detector.advance(departures.peers(), now);
+        var peers = departures.peers();
+        var starting = peers.others().stream().filter(this::isStarting).collect(Collectors.toSet());
+        var round = detector.advance(peers, new Starting<>(starting, !ownReport.getHasStarted()), now);
         if (round.delaysResolver()) PekkoShortcuts.delayResolver(system);
         detector.takeLost().forEach(departures::declare);
         for (var node : round.probed()) {
@@ -75,14 +88,31 @@ final class DelayProbes extends AbstractActorWithTimers {
                     .member(node)
                     .ifPresent(member -> send(member, PekkoShortcuts.REPLICATOR, new Identify(probe.toByteArray())));
         }
-        var report = DelayReport.newBuilder()
-                .setObserver(cluster.selfUniqueAddress().longUid())
-                .addAllLate(round.late())
-                .build();
-        for (var node : round.informed()) departures.member(node).ifPresent(member -> inform(member, report));
+        ownReport.clearLate().addAllLate(round.late());
+        for (var node : round.informed()) departures.member(node).ifPresent(this::inform);
     }
 
-    private void inform(Member member, DelayReport report) {
+    /** Earlier releases do not announce their start. */
+    private boolean isStarting(long node) {
+        return !startedNodes.contains(node)
+                && departures
+                        .member(node)
+                        .filter(member -> member.hasRole(ListedMembers.RELEASE_ROLE))
+                        .isPresent();
+    }
+
+    private void onStarted() {
+        ownReport.setHasStarted(true);
+        cluster.state().getMembers().forEach(this::announceStart);
+    }
+
+    /** If the message is lost, the receiver waits longer for this node, until the next report or the end of the warm-up. */
+    private void announceStart(Member to) {
+        if (ownReport.getHasStarted() && !to.equals(cluster.selfMember())) inform(to);
+    }
+
+    private void inform(Member member) {
+        var report = ownReport.build();
         send(
                 member,
                 "/user/" + NAME,
@@ -98,10 +128,12 @@ final class DelayProbes extends AbstractActorWithTimers {
     }
 
     private void onReport(DelayReport report) {
+        if (report.getHasStarted()) startedNodes.add(report.getObserver());
         detector.onReport(report.getObserver(), Set.copyOf(report.getLateList()), System.nanoTime());
     }
 
     private void onRemoved(MemberRemoved event) {
+        startedNodes.remove(event.member().uniqueAddress().longUid());
         if (!event.previousStatus().equals(MemberStatus.exiting())) PekkoShortcuts.endWaitsOfCoordinators(system);
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.watch;
 
+import dev.parvi.runtime.watch.DelayEvidence.Starting;
 import dev.parvi.runtime.watch.Handshakes.Answer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,6 +21,9 @@ final class FailureDetector<N> {
     /** The pause after a round in which all ports have accepted. */
     private static final long ACCEPTED_NANOS = Duration.ofMillis(400).toNanos();
 
+    /** The same pause if a start explains all missing answers. A starting node takes connections slowly, and a full queue looks like a lost host. */
+    private static final long STARTING_NANOS = Duration.ofSeconds(2).toNanos();
+
     /** A longer time between two rounds of handshakes means that this process was paused. */
     private static final long GAP_MAX_NANOS = Duration.ofMillis(1_400).toNanos();
 
@@ -30,6 +34,7 @@ final class FailureDetector<N> {
     private final PortEvidence<N> ports = new PortEvidence<>();
     private final Map<N, Long> unansweredSince = new HashMap<>();
     private final Map<N, Loss> lost = new HashMap<>();
+    private Set<N> excused = Set.of();
     private long portsTried;
     private boolean haveAllAccepted;
 
@@ -60,7 +65,7 @@ final class FailureDetector<N> {
     record Outgoing<N>(List<N> probed, List<N> informed, Set<N> late, boolean delaysResolver) {}
 
     FailureDetector(FailureSettings settings) {
-        this.delays = new DelayEvidence<>(settings.acceptablePause(), settings.stableAfter());
+        this.delays = new DelayEvidence<>(settings);
     }
 
     /** A released file lock proves that the process has ended, so it needs no majority. */
@@ -78,8 +83,9 @@ final class FailureDetector<N> {
     }
 
     /** Call it once in each {@link DelayEvidence#ROUND}. */
-    synchronized Outgoing<N> advance(Peers<N> peers, long now) {
-        var verdict = delays.evaluate(Set.copyOf(peers.others), peers.unreachable, now);
+    synchronized Outgoing<N> advance(Peers<N> peers, Starting<N> starting, long now) {
+        var verdict = delays.evaluate(Set.copyOf(peers.others), peers.unreachable, starting, now);
+        excused = verdict.excused();
         verdict.lost().forEach(node -> lost.putIfAbsent(node, Loss.LATE));
         var probed = delays.toAsk(peers.others, verdict, now);
         unansweredSince.keySet().retainAll(probed);
@@ -93,9 +99,13 @@ final class FailureDetector<N> {
 
     /** Returns the nodes whose ports are tried now. These are more than the overdue nodes, because this node may be the isolated one. */
     synchronized List<N> portsToTry(Peers<N> peers, long now) {
-        var isOverdue = unansweredSince.values().stream().anyMatch(since -> now - since > OVERDUE_NANOS);
-        if (!isOverdue || now - portsTried > GAP_MAX_NANOS) ports.forget();
-        if (!isOverdue || haveAllAccepted && now - portsTried < ACCEPTED_NANOS) return List.of();
+        var overdue = unansweredSince.entrySet().stream()
+                .filter(since -> now - since.getValue() > OVERDUE_NANOS)
+                .map(Map.Entry::getKey)
+                .toList();
+        var pause = excused.containsAll(overdue) ? STARTING_NANOS : ACCEPTED_NANOS;
+        if (overdue.isEmpty() || now - portsTried > GAP_MAX_NANOS) ports.forget();
+        if (overdue.isEmpty() || haveAllAccepted && now - portsTried < pause) return List.of();
         portsTried = now;
         return peers.observed().stream()
                 .filter(node -> ports.isDue(node, delays.lastAnswer(node)))

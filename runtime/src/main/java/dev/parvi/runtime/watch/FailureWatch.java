@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Member;
@@ -33,11 +34,13 @@ public final class FailureWatch {
      * Starts to observe the other nodes. File locks count while this node is still joining, because the node that would accept it may have crashed.
      *
      * @param fromHost the local address for connections, or an empty string
+     * @param started completes when this node has finished its start
      * @param crashes returns each node of this machine whose process has ended, once and to a single caller
      */
-    public static PeriodicTask start(ActorSystem system, String fromHost, Supplier<List<LocalNode>> crashes) {
+    public static PeriodicTask start(
+            ActorSystem system, String fromHost, CompletionStage<Void> started, Supplier<List<LocalNode>> crashes) {
         var watch = new FailureWatch(system, fromHost, crashes);
-        DelayProbes.start(system, watch.detector);
+        DelayProbes.start(system, watch.detector, started);
         return PeriodicTask.every(INTERVAL, "failure-detector", watch::check);
     }
 

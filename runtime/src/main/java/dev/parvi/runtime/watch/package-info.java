@@ -23,6 +23,10 @@
  *       ends of such links. The resolver is therefore delayed while a node is late for a majority, and its time starts when that node resumes.
  * </ul>
  *
+ * <p><b>Starts.</b> With little processor time, a node that has just joined can be silent for seconds, and would be so after each restart. Until a
+ * new member reports that it has started, but for 30 seconds at most, its delays therefore do not count, and the resolvers of all nodes wait. File
+ * locks and ports still count. The price is that no shard is allocated and no other removal completes while that member is silent.
+ *
  * <p>Ports and delays remove a node only if more than half of the nodes remain; the resolver decides all other cases. Requests that were waiting
  * for the node are then sent again under their keys. A wrong removal costs time, not data: the store refuses the writes of a removed node.
  */

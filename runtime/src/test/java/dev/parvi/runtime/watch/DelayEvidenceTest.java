@@ -2,6 +2,7 @@ package dev.parvi.runtime.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.runtime.watch.DelayEvidence.Starting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,8 +19,8 @@ class DelayEvidenceTest {
     private static final int NEVER = 10_000;
     private static final Map<String, Set<String>> B_REPORTS_C = Map.of("B", Set.of("C"));
 
-    private final DelayEvidence<String> evidence =
-            new DelayEvidence<>(Duration.ofNanos(8 * ROUND), Duration.ofNanos(16 * ROUND));
+    private DelayEvidence<String> evidence = unstableAfter(480);
+    private Starting<String> starting = new Starting<>(Set.of(), false);
     private long now = Long.MAX_VALUE - 20 * ROUND;
 
     @Test
@@ -40,6 +41,63 @@ class DelayEvidenceTest {
         assertThat(verdicts.subList(0, WARM_UP + 16))
                 .allMatch(verdict -> verdict.lost().isEmpty());
         assertThat(last(verdicts).lost()).containsExactly("C");
+    }
+
+    @Test
+    void a_silent_node_that_is_starting_is_lost_only_after_its_warm_up() {
+        starting = new Starting<>(Set.of("C"), false);
+        var verdicts = run(WARM_UP + 17, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+
+        assertThat(verdicts.subList(0, WARM_UP + 16))
+                .allMatch(verdict -> verdict.suspected().equals(starting.others())
+                        && verdict.lost().isEmpty());
+        assertThat(last(verdicts).lost()).containsExactly("C");
+    }
+
+    @Test
+    void the_resolver_waits_for_a_starting_majority_until_the_end_of_the_warm_up() {
+        starting = new Starting<>(Set.of("B", "C"), false);
+        var verdicts = run(WARM_UP + 1, Map.of("B", NEVER, "C", NEVER), Map.of());
+
+        assertThat(verdicts.subList(0, WARM_UP))
+                .allMatch(verdict -> verdict.suspected().equals(starting.others()));
+        assertThat(last(verdicts).suspected()).isEmpty();
+    }
+
+    @Test
+    void starting_nodes_remove_a_started_node_in_the_usual_time() {
+        starting = new Starting<>(Set.of("B"), true);
+        var verdicts = run(28, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+
+        assertThat(last(verdicts).lost()).containsExactly("C");
+    }
+
+    @Test
+    void a_silent_node_that_is_starting_is_lost_before_the_resolver_ends_all_nodes() {
+        evidence = unstableAfter(56);
+        starting = new Starting<>(Set.of("C"), false);
+
+        assertThat(last(run(40, Map.of("B", 0, "C", NEVER), B_REPORTS_C)).lost())
+                .containsExactly("C");
+    }
+
+    @Test
+    void the_resolver_waits_while_a_starting_node_misses_the_answers_of_another() {
+        starting = new Starting<>(Set.of("B"), false);
+        var timely = Map.of("B", 0, "C", 0);
+
+        assertThat(last(run(2, timely, Map.of())).suspected()).isEmpty();
+        assertThat(last(run(2, timely, B_REPORTS_C)).suspected()).containsExactly("B");
+    }
+
+    @Test
+    void the_resolver_of_a_starting_node_waits_until_the_end_of_the_warm_up() {
+        starting = new Starting<>(Set.of(), true);
+        var verdicts = run(WARM_UP + 1, Map.of("B", NEVER, "C", NEVER), Map.of());
+
+        assertThat(verdicts.subList(0, WARM_UP))
+                .noneMatch(verdict -> verdict.suspected().isEmpty());
+        assertThat(last(verdicts).suspected()).isEmpty();
     }
 
     @Test
@@ -74,7 +132,7 @@ class DelayEvidenceTest {
 
     private Round askRing(List<String> ring, String silent) {
         now += ROUND;
-        var verdict = evidence.evaluate(Set.copyOf(ring), Set.of(), now);
+        var verdict = evidence.evaluate(Set.copyOf(ring), Set.of(), starting, now);
         var asked = evidence.toAsk(ring, verdict, now);
         for (var node : asked) if (!node.equals(silent)) evidence.onAnswer(node, now, now);
         return new Round(verdict, asked);
@@ -118,7 +176,8 @@ class DelayEvidenceTest {
     void the_time_of_a_node_continues_after_a_witness_was_late() {
         run(20, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
         now += 100 * ROUND;
-        assertThat(evidence.evaluate(Set.of("B", "C"), Set.of("C"), now).suspected())
+        assertThat(evidence.evaluate(Set.of("B", "C"), Set.of("C"), starting, now)
+                        .suspected())
                 .isEmpty();
 
         var verdicts = run(8, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
@@ -146,9 +205,14 @@ class DelayEvidenceTest {
             now += ROUND;
             delays.forEach((node, delay) -> evidence.onAnswer(node, now - delay * ROUND, now));
             reports.forEach((node, late) -> evidence.onReport(node, late, now));
-            verdicts.add(evidence.evaluate(delays.keySet(), silent, now));
+            verdicts.add(evidence.evaluate(delays.keySet(), silent, starting, now));
         }
         return verdicts;
+    }
+
+    private static DelayEvidence<String> unstableAfter(int rounds) {
+        return new DelayEvidence<>(new FailureSettings(
+                Duration.ofNanos(8 * ROUND), Duration.ofNanos(16 * ROUND), Duration.ofNanos(rounds * ROUND)));
     }
 
     private static <T> T last(List<T> all) {

@@ -2,6 +2,7 @@ package dev.parvi.runtime.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.runtime.watch.DelayEvidence.Starting;
 import dev.parvi.runtime.watch.FailureDetector.Loss;
 import dev.parvi.runtime.watch.FailureDetector.Peers;
 import dev.parvi.runtime.watch.Handshakes.Answer;
@@ -15,13 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FailureDetectorTest {
-    private final FailureDetector<String> detector =
-            new FailureDetector<>(new FailureSettings(Duration.ofSeconds(3), Duration.ofSeconds(6)));
+    private final FailureDetector<String> detector = new FailureDetector<>(
+            new FailureSettings(Duration.ofSeconds(3), Duration.ofSeconds(6), Duration.ofSeconds(120)));
 
     /** What the ports of the nodes do that answer no probe. */
     private final Map<String, Answer> silent = new HashMap<>();
 
     private Peers<String> peers = new Peers<>(List.of("B", "C"), Set.of());
+    private Set<String> starting = Set.of();
     private long millis;
     private int connections;
 
@@ -48,6 +50,19 @@ class FailureDetectorTest {
         peers = new Peers<>(peers.others(), Set.of("B"));
 
         assertThat(lostWithin(200)).isEqualTo(Map.of("B", Loss.SILENT));
+    }
+
+    @Test
+    void a_starting_node_gets_few_connections_and_does_not_hide_a_kill() {
+        starting = Set.of("C");
+        silent.put("C", Answer.ACCEPTED);
+        assertThat(lostWithin(20_000)).isEmpty();
+        assertThat(connections).isEqualTo(2 * 10);
+
+        lostWithin(300);
+        silent.put("B", Answer.REFUSED);
+
+        assertThat(lostWithin(800)).isEqualTo(Map.of("B", Loss.REFUSING));
     }
 
     @Test
@@ -83,8 +98,8 @@ class FailureDetectorTest {
         for (var end = millis + duration; millis < end; millis += 10) {
             var now = Duration.ofMillis(millis).toNanos();
             if (millis % DelayEvidence.ROUND.toMillis() == 0)
-                for (var node : detector.advance(peers, now).probed())
-                    if (!silent.containsKey(node)) detector.onAnswer(node, now, now);
+                for (var node : detector.advance(peers, new Starting<>(starting, false), now)
+                        .probed()) if (!silent.containsKey(node)) detector.onAnswer(node, now, now);
             if (millis % FailureWatch.INTERVAL.toMillis() == 0) tryPorts(now);
         }
         return detector.takeLost();
