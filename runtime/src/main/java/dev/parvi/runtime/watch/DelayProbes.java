@@ -48,7 +48,7 @@ final class DelayProbes extends AbstractActorWithTimers {
         var cluster = Cluster.get(system);
         var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector));
         var actor = system.actorOf(props.withDispatcher(cluster.settings().UseDispatcher()), NAME);
-        var unused = started.thenRun(() -> actor.tell(Signal.STARTED, actor));
+        var unused = started.thenRunAsync(() -> actor.tell(Signal.STARTED, actor), Runnable::run);
     }
 
     @Override
