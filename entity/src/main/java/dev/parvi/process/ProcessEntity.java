@@ -97,7 +97,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
 
     private List<ProcessEvent> eventsOf(String rpc, ProcessWaits waits, Message request, CommandContext context) {
         var state = waits.state();
-        var journal = new JournalWrites(type(), waits, owner);
+        var journal = new JournalWrites(type(), waits);
         return switch (rpc) {
             case ProcessService.RUN -> journal.start(request, context);
             case ProcessService.CANCEL -> waits.cancel();

@@ -1,6 +1,5 @@
 package dev.parvi.runtime;
 
-import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.allocation.Seniority;
 import java.util.List;
 import java.util.Set;
@@ -17,21 +16,13 @@ record EqualReleases(Cluster cluster, String prefix) {
 
     /** Two nodes may be chosen during a partition. */
     boolean isChosen() {
-        return areEqual() && isResponsible();
+        return areEqual() && Seniority.choosesSelf(cluster);
     }
 
     boolean areEqual() {
         var own = declared(cluster.selfMember());
         for (var member : cluster.state().getMembers()) if (!declared(member).equals(own)) return false;
         return true;
-    }
-
-    /** The last release chooses Pekko's leader. With two rules in one cluster, no node might do the work. */
-    boolean isResponsible() {
-        var isMixed = ListedMembers.hasEarlierNodes(cluster);
-        return Seniority.choosesSelf(
-                cluster,
-                member -> !isMixed || member.address().equals(cluster.state().getLeader()));
     }
 
     private Set<String> declared(Member member) {

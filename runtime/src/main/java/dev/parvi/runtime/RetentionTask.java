@@ -13,6 +13,7 @@ import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.history.StateReplayer;
+import dev.parvi.sharding.allocation.Seniority;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -45,7 +46,7 @@ final class RetentionTask implements AutoCloseable {
     private static final Duration DELAY_EVERY = Duration.ofSeconds(10);
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
 
-    private final EqualReleases releases;
+    private final Cluster cluster;
     private final DeliveryStore store;
     private final List<RetentionPass> passes = new ArrayList<>();
     private final List<String> aging;
@@ -63,7 +64,7 @@ final class RetentionTask implements AutoCloseable {
             List<EntityType<?, ?>> types,
             Map<String, Retention> shortened) {
         this.isRestored = isRestored(events);
-        this.releases = new EqualReleases(cluster, ROLE);
+        this.cluster = cluster;
         this.store = new StoreAdapter(events);
         for (var type : types) {
             var retention = shortened.getOrDefault(type.name(), type.retention());
@@ -97,7 +98,7 @@ final class RetentionTask implements AutoCloseable {
     }
 
     private boolean mayRemove() {
-        var obstacle = obstacle(releases.cluster(), isRestored);
+        var obstacle = obstacle(cluster, isRestored);
         if (obstacle.equals(PAUSED) && !wasPaused) LOG.warn("Nothing is removed: {}", PAUSED);
         wasPaused = obstacle.equals(PAUSED);
         return obstacle.isEmpty();
@@ -123,7 +124,7 @@ final class RetentionTask implements AutoCloseable {
     private boolean removePages(Runnable onProgress) throws InterruptedException, ExecutionException {
         var hasMore = false;
         for (var pass : passes) {
-            if (!releases.isResponsible() || !mayRemove()) return false;
+            if (!Seniority.choosesSelf(cluster) || !mayRemove()) return false;
             var step = pass.step();
             while (step.copy()
                             .completeOnTimeout(null, PROGRESS_EVERY.toSeconds(), TimeUnit.SECONDS)
@@ -136,7 +137,7 @@ final class RetentionTask implements AutoCloseable {
 
     private void measure() throws InterruptedException, ExecutionException {
         for (var type : aging) {
-            var complete = releases.isResponsible()
+            var complete = Seniority.choosesSelf(cluster)
                     ? RetentionPass.statusOf(store, type).get().getCompleteMillis()
                     : System.currentTimeMillis();
             metrics.showDelay(

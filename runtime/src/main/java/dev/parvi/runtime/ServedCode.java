@@ -7,14 +7,13 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.schema.Retention;
-import dev.parvi.runtime.cluster.OldReleases;
 import dev.parvi.runtime.code.Connectors;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Probe;
 import dev.parvi.runtime.outputs.Webhooks;
-import dev.parvi.sharding.ListedMembers;
+import dev.parvi.sharding.ReleaseNumbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,12 +57,11 @@ record ServedCode(
         return all;
     }
 
-    /** Returns the cluster roles by which the node announces its indexes, retention and consumers. */
+    /** Returns the cluster roles by which the node announces its release, indexes, retention and consumers. */
     List<String> roles(NodeSettings settings) {
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
         roles.addAll(RetentionTask.roles(types()));
-        roles.addAll(OldReleases.ROLES);
-        roles.add(ListedMembers.RELEASE_ROLE);
+        roles.addAll(ReleaseNumbers.roles());
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;

@@ -141,8 +141,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         var proto = CommandReply.newBuilder()
                 .setEntityType(reply.type())
                 .setEntityId(reply.id())
-                .setMethod(reply.method())
-                .setKeepsOutcomes(true);
+                .setMethod(reply.method());
         return reply.outcome()
                 .fold(
                         completed -> proto.setCompleted(CommandReply.Completed.newBuilder()

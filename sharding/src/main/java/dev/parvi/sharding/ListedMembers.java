@@ -8,18 +8,6 @@ import org.apache.pekko.remote.RemoteActorRef;
 
 /** The members of the cluster that the roster lists. Any other node may use another store, so it gets no work and no answers. Thread-safe. */
 public record ListedMembers(Cluster cluster, Ownership ownership) {
-    /** The role that distinguishes this release from the last one. */
-    public static final String RELEASE_ROLE = "input-keys";
-
-    /** A node counts from its join on, before the roster lists it. */
-    boolean hasEarlierNodes() {
-        return hasEarlierNodes(cluster);
-    }
-
-    public static boolean hasEarlierNodes(Cluster cluster) {
-        return cluster.state().members().exists(member -> !member.hasRole(RELEASE_ROLE));
-    }
-
     public boolean has(Member member) {
         return ownership.sharesStoreWith(member.uniqueAddress().longUid());
     }

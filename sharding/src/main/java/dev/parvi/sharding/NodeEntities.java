@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
@@ -39,7 +39,7 @@ final class NodeEntities implements ProcessOwner {
     private final Ownership ownership;
     private final LongSupplier generation;
     private final Predicate<ActorRef> isListed;
-    private final BooleanSupplier hasEarlierNodes;
+    private final IntPredicate allAtLeast;
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
@@ -58,8 +58,8 @@ final class NodeEntities implements ProcessOwner {
             Ownership ownership,
             LongSupplier generation,
             Predicate<ActorRef> isListed,
-            BooleanSupplier hasEarlierNodes) {
-        this.hasEarlierNodes = hasEarlierNodes;
+            IntPredicate allAtLeast) {
+        this.allAtLeast = allAtLeast;
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
@@ -185,8 +185,8 @@ final class NodeEntities implements ProcessOwner {
     }
 
     @Override
-    public boolean hasEarlierNodes() {
-        return hasEarlierNodes.getAsBoolean();
+    public boolean allAtLeast(int release) {
+        return allAtLeast.test(release);
     }
 
     void listen(ShardedEntities.EventListener listener) {

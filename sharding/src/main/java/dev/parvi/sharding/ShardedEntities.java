@@ -91,7 +91,13 @@ public final class ShardedEntities implements EntityClient {
             LongSupplier generation) {
         var listed = new ListedMembers(Cluster.get(system), ownership);
         var node = new NodeEntities(
-                settings, archive, store, ownership, generation, listed::hasNodeOf, listed::hasEarlierNodes);
+                settings,
+                archive,
+                store,
+                ownership,
+                generation,
+                listed::hasNodeOf,
+                release -> ReleaseNumbers.allAtLeast(listed.cluster(), release));
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -131,11 +137,6 @@ public final class ShardedEntities implements EntityClient {
                         node::isListed,
                         EntityActor.isOurs(entity.type().name())),
                 EntityStop.STOP);
-    }
-
-    /** Returns whether a node of the last release is a member. */
-    public boolean hasEarlierNodes() {
-        return node.hasEarlierNodes();
     }
 
     @Override

@@ -9,7 +9,6 @@ import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.JournalWrites;
 import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.ProcessEvents;
-import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.process.journal.ProcessWaits;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInfo;
@@ -71,8 +70,7 @@ final class ProcessKeysTest {
                 .addAllCalls(inputs.mapToObj(ProcessKeysTest::charge).toList())
                 .build();
         var write = ProcessWrite.newBuilder().setTurn(state.getTurn()).setRun(ProcessCall.getDefaultInstance());
-        for (var event : new JournalWrites(
-                        null, new ProcessWaits(state, Instant.EPOCH, ProcessEngine.JOURNAL), ProcessOwner.IDLE)
+        for (var event : new JournalWrites(null, new ProcessWaits(state, Instant.EPOCH, ProcessEngine.JOURNAL))
                 .record(write.build())) state = ProcessEvents.apply(state, event);
     }
 

@@ -40,10 +40,8 @@ public final class JournalWrites {
     private final EntityType<?, ?> type;
     private final ProcessWaits waits;
     private final ProcessState state;
-    private final ProcessOwner owner;
 
-    public JournalWrites(EntityType<?, ?> type, ProcessWaits waits, ProcessOwner owner) {
-        this.owner = owner;
+    public JournalWrites(EntityType<?, ?> type, ProcessWaits waits) {
         this.type = type;
         this.waits = waits;
         this.state = waits.state();
@@ -56,7 +54,7 @@ public final class JournalWrites {
                     .setTime(Calls.timestamp(waits.now()));
             if (waits.nextEngine().hasJournal())
                 started.setRequest(NO_MESSAGE)
-                        .setCountsInputs(!owner.hasEarlierNodes())
+                        .setCountsInputs(true)
                         .setRun(Calls.answered(ProcessCall.newBuilder(), request)
                                 .setDigest(nameOf(request, context)));
             else started.setRequest(request.toByteString());

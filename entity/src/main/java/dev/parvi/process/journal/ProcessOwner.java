@@ -12,9 +12,9 @@ public interface ProcessOwner {
         return ProcessEngine.JOURNAL;
     }
 
-    /** Returns whether the cluster has a node of the last release, which does not count the inputs of steps. */
-    default boolean hasEarlierNodes() {
-        return false;
+    /** Returns whether all nodes of the cluster run this release of Parvi or a later one, so that they can read what it stores. */
+    default boolean allAtLeast(int release) {
+        return true;
     }
 
     /** Returns whether a node runs the current turn of the process, or has queued it. */

@@ -1,21 +1,15 @@
 package dev.parvi.runtime.cluster;
 
 import dev.parvi.runtime.config.StartFailure;
-import java.util.List;
+import dev.parvi.sharding.ReleaseNumbers;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
 /** Recognises the nodes of releases that cannot run beside this one. Of two such nodes, the one that has joined later must go. */
 public final class OldReleases {
-    /**
-     * The roles that the oldest accepted release announces, and that earlier ones lack in part. This node must announce them too: beside a member
-     * without them, that release returns to earlier keys and stored forms.
-     */
-    public static final List<String> ROLES =
-            List.of("short-keys", "early-delivery", "event-names", "process-journal", "wide-indexes", "limits");
-
-    static final String OLDEST_ACCEPTED = "release 5 (d641824)";
+    /** A rolling update spans one release. */
+    static final int OLDEST_ACCEPTED = ReleaseNumbers.CURRENT - 1;
 
     private OldReleases() {}
 
@@ -29,12 +23,13 @@ public final class OldReleases {
     }
 
     static boolean isTooOld(Member member) {
-        return !member.getRoles().containsAll(ROLES);
+        return ReleaseNumbers.of(member) < OLDEST_ACCEPTED;
     }
 
     static String refusal(Member old, Cluster cluster) {
-        return "Node " + old.address() + " is older than " + OLDEST_ACCEPTED
-                + ", which cannot be in one cluster with the release of " + cluster.selfAddress()
+        return "Node " + old.address() + " runs release " + (OLDEST_ACCEPTED - 1) + " of Parvi or an older one"
+                + ", which cannot be in one cluster with release " + ReleaseNumbers.CURRENT + " on "
+                + cluster.selfAddress()
                 + ". Stop all nodes of one release before you start the other";
     }
 }

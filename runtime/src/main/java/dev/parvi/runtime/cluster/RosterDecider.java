@@ -86,7 +86,7 @@ public final class RosterDecider implements JoinDecider {
     private void refuse(Set<Address> foreign) {
         var reason = founder.description() + " does not join the cluster of " + names(foreign)
                 + ", which does not answer through this store. That cluster uses another store or a copy, cannot reach its store,"
-                + " or is older than " + OldReleases.OLDEST_ACCEPTED + ". " + REMEDY;
+                + " or is older than release " + OldReleases.OLDEST_ACCEPTED + ". " + REMEDY;
         founder.progress().onObstacle(reason);
         if (reported.addAll(foreign)) LOG.warn("Another cluster was found: {}", reason);
     }

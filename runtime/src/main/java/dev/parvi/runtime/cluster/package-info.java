@@ -21,12 +21,13 @@
  *       ({@code RosterDecider}). Contact points in other clusters count as absent. A founder serves only when its roster lists the majority that it
  *       has relied on.
  *   <li>Members give shards, workers and answers only to nodes in their roster ({@code ListedMembers}), and remove a node that does not get there
- *       ({@code NewcomerCheck}). This stops nodes of release {@code d641824}, which join any cluster, and a node that has followed its roster to the
- *       address of a lost member that another cluster has reused.
+ *       ({@code NewcomerCheck}). This stops a node that has followed its roster to the address of a lost member that another cluster has reused.
  * </ul>
  *
- * <p>Pekko's check of the configuration at a join cannot replace the second rule. Nodes of {@code d641824} send nothing about their store or release,
- * so it would have to refuse all of them, also in a rollback.
+ * <h2>One cluster has at most two releases</h2>
+ *
+ * <p>{@code OldReleases} compares the numbers that members announce. A new node checks the members before it serves, and members check each node
+ * that joins. Pekko's check of the configuration at a join cannot do this: nodes of release 6 and older send nothing there about their release.
  */
 @NullMarked
 package dev.parvi.runtime.cluster;

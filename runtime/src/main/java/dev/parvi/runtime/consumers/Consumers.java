@@ -210,9 +210,6 @@ public final class Consumers {
         for (var member : cluster.state().getMembers())
             if (SERVING.contains(member.status()) && listed.has(member)) members.add(member);
         var allWant = Divisions.areWantedBy(cluster.state().getMembers());
-        // The workers of one type and slice share their reads. An earlier release assigns them by consumer.
-        var isByType = !shared.store().isFeedPrompt()
-                && members.stream().allMatch(member -> member.hasRole(ListedMembers.RELEASE_ROLE));
         for (var consumer : kinds) {
             var nodes = new HashMap<String, Address>();
             for (var member : members)
@@ -221,7 +218,7 @@ public final class Consumers {
             if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
             else onAllNodes.remove(consumer.name());
 
-            assign(consumer, refreshed(consumer.name(), allWant && consumer.isConsumer()), nodes, self, isByType);
+            assign(consumer, refreshed(consumer.name(), allWant && consumer.isConsumer()), nodes, self);
         }
     }
 
@@ -238,11 +235,11 @@ public final class Consumers {
         return known;
     }
 
-    private void assign(
-            WorkerKind consumer, Divisions known, Map<String, Address> nodes, String self, boolean isByType) {
+    private void assign(WorkerKind consumer, Divisions known, Map<String, Address> nodes, String self) {
         var readers = known.readers();
-        var owners = Assignment.of(
-                isByType ? consumer.type() : consumer.name(), readers.size() > DeliveryStore.WORKERS, nodes.keySet());
+        // On a delayed feed, the workers of one type and slice run on one node, where they share their reads.
+        var group = shared.store().isFeedPrompt() ? consumer.name() : consumer.type();
+        var owners = Assignment.of(group, readers.size() > DeliveryStore.WORKERS, nodes.keySet());
         var here = readers.stream().filter(number -> self.equals(owners.get(number)));
         workersHere.put(consumer.name(), Math.max(1, (int) here.count()));
         for (var number : Workers.all()) {

@@ -162,8 +162,12 @@ public final class ProcessAdmin {
         var name = EntityName.parse(process);
         if (!byType.containsKey(name.type())) return;
         awaitHoldInJournal(name.type(), name.id());
-        // An owner of an earlier release rejects it, and has no such holds.
-        Failures.await(ask(name.type(), name.id(), ".Retry"));
+        try {
+            require(ask(name.type(), name.id(), ".Retry"));
+        } catch (Rejection rejection) {
+            // A worker can hold an event of a process that has been removed since.
+            if (rejection.code() != Rejection.Code.NOT_FOUND) throw rejection;
+        }
     }
 
     /** Release {@code f717678} has stored a hold only in the position of its worker. The next attempt adds it to the journal, or ends the turn. */

@@ -10,7 +10,7 @@
  * worker claims before it asks, so at least one of two finds the other. If both wait, one is stopped as soon as their nodes agree on the members.
  *
  * <p>A worker does not wait for members that are down or unreachable, nor beyond a time limit. Two nodes may then run the same worker, which the
- * rules allow. Pekko itself answers the question, so a node without consumers, or with a release without claims, delays no worker. A lease in the
+ * rules allow. Pekko itself answers the question, so a node without consumers delays no worker. A lease in the
  * store was rejected: it would be a new kind of stored data, and would outlive a node that has crashed.
  */
 @NullMarked

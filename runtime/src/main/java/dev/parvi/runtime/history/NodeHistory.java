@@ -149,9 +149,6 @@ public final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<String> changesEnd() {
-        // On Cassandra, the last release has no watermarks, so the end could pass an append that such a node has under
-        // way.
-        if (entities.hasEarlierNodes()) return recentCursor();
         return served(
                 generation.cursors().thenCompose(cursors -> store.feedEnd().thenApply(cursors::shown)));
     }

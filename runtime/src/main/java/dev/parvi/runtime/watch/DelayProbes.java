@@ -3,12 +3,10 @@ package dev.parvi.runtime.watch;
 import dev.parvi.protobuf.DelayProbe;
 import dev.parvi.protobuf.DelayReport;
 import dev.parvi.runtime.watch.DelayEvidence.Starting;
-import dev.parvi.sharding.ListedMembers;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
@@ -68,7 +66,6 @@ final class DelayProbes extends AbstractActorWithTimers {
                 .matchEquals(Signal.ROUND, round -> advance())
                 .match(ActorIdentity.class, answer -> onAnswer(DelayProbe.parseFrom((byte[]) answer.correlationId())))
                 .match(byte[].class, report -> onReport(DelayReport.parseFrom(report)))
-                .match(String.class, report -> onReport(fromEarlierRelease(report)))
                 .match(MemberUp.class, event -> announceStart(event.member()))
                 .match(MemberRemoved.class, this::onRemoved)
                 .match(CurrentClusterState.class, initial -> {})
@@ -92,13 +89,8 @@ final class DelayProbes extends AbstractActorWithTimers {
         for (var node : round.informed()) departures.member(node).ifPresent(this::inform);
     }
 
-    /** Earlier releases do not announce their start. */
     private boolean isStarting(long node) {
-        return !startedNodes.contains(node)
-                && departures
-                        .member(node)
-                        .filter(member -> member.hasRole(ListedMembers.RELEASE_ROLE))
-                        .isPresent();
+        return !startedNodes.contains(node);
     }
 
     private void onStarted() {
@@ -112,11 +104,7 @@ final class DelayProbes extends AbstractActorWithTimers {
     }
 
     private void inform(Member member) {
-        var report = ownReport.build();
-        send(
-                member,
-                "/user/" + NAME,
-                member.hasRole(ListedMembers.RELEASE_ROLE) ? report.toByteArray() : forEarlierRelease(report));
+        send(member, "/user/" + NAME, ownReport.build().toByteArray());
     }
 
     private void send(Member to, String path, Object message) {
@@ -135,18 +123,5 @@ final class DelayProbes extends AbstractActorWithTimers {
     private void onRemoved(MemberRemoved event) {
         startedNodes.remove(event.member().uniqueAddress().longUid());
         if (!event.previousStatus().equals(MemberStatus.exiting())) PekkoShortcuts.endWaitsOfCoordinators(system);
-    }
-
-    private static String forEarlierRelease(DelayReport report) {
-        return report.getObserver()
-                + report.getLateList().stream().map(node -> " " + node).collect(Collectors.joining());
-    }
-
-    private static DelayReport fromEarlierRelease(String text) {
-        var nodes = Stream.of(text.split(" ", -1)).map(Long::valueOf).toList();
-        return DelayReport.newBuilder()
-                .setObserver(nodes.get(0))
-                .addAllLate(nodes.subList(1, nodes.size()))
-                .build();
     }
 }

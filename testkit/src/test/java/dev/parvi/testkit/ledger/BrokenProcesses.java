@@ -8,7 +8,6 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
 import dev.parvi.process.ProcessEntity;
 import dev.parvi.process.journal.ProcessEvents;
-import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessState;
@@ -56,22 +55,23 @@ public final class BrokenProcesses {
 
     /** Lets keys count the earlier runs with the name of a step, whatever its input. */
     public static Consumer<Surroundings> countingByName() {
-        return parts -> parts.replaceEntities((entity, node) -> ProcessEntity.ownedBy(entity, new ProcessOwner() {
-            @Override
-            public boolean hasEarlierNodes() {
-                return true;
-            }
-
-            @Override
-            public boolean isRunning(String process, ProcessState state) {
-                return node.isRunning(process, state);
-            }
-        }));
+        return changing(command -> command, event -> {
+            var changed = event.toBuilder();
+            if (event.hasStarted()) changed.getStartedBuilder().clearCountsInputs();
+            return changed.build();
+        });
     }
 
     private static Consumer<Surroundings> changing(UnaryOperator<Command> change) {
-        return parts -> parts.replaceEntities((entity, node) ->
-                ProcessEntity.ownedBy(entity, node) instanceof ProcessEntity real ? new Changed(real, change) : entity);
+        return changing(change, event -> event);
+    }
+
+    private static Consumer<Surroundings> changing(
+            UnaryOperator<Command> change, UnaryOperator<ProcessEvent> changeEvent) {
+        return parts -> parts.replaceEntities(
+                (entity, node) -> ProcessEntity.ownedBy(entity, node) instanceof ProcessEntity real
+                        ? new Changed(real, change, changeEvent)
+                        : entity);
     }
 
     private record Command(ProcessState state, Message request) {}
@@ -79,10 +79,12 @@ public final class BrokenProcesses {
     private static final class Changed extends Entity<ProcessState, ProcessEvent> {
         private final ProcessEntity real;
         private final UnaryOperator<Command> change;
+        private final UnaryOperator<ProcessEvent> changeEvent;
 
-        Changed(ProcessEntity real, UnaryOperator<Command> change) {
+        Changed(ProcessEntity real, UnaryOperator<Command> change, UnaryOperator<ProcessEvent> changeEvent) {
             this.real = real;
             this.change = change;
+            this.changeEvent = changeEvent;
         }
 
         @Override
@@ -102,11 +104,20 @@ public final class BrokenProcesses {
                         Message.class,
                         Message.class,
                         CommandContext.class);
-                return (Effect<?>) ReflectionSupport.invokeMethod(
+                var effect = (Effect<?>) ReflectionSupport.invokeMethod(
                         decide.orElseThrow(), real, method, changed.state, changed.request, context);
+                return effect instanceof Effect.Persist<?, ?> persist ? withChangedEvents(persist) : effect;
             } catch (Rejection rejection) {
                 return reject(rejection.code(), rejection.message());
             }
+        }
+
+        private <S extends Message, R extends Message> Effect<R> withChangedEvents(Effect.Persist<S, R> persist) {
+            var events = persist.events().stream()
+                    .map(ProcessEvent.class::cast)
+                    .map(changeEvent)
+                    .toList();
+            return new Effect.Persist<S, R>(events, persist.reply(), persist.forgets());
         }
 
         @Override

@@ -1,0 +1,81 @@
+package dev.parvi.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.cluster.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class ReleaseNumbersTest {
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final String ROLES_OF_5 =
+            "short-keys,early-delivery,event-names,process-journal,wide-indexes,limits";
+    private static final String ROLES_OF_6 = ROLES_OF_5 + ",input-keys";
+    private static final String OWN_ROLES = String.join(",", ReleaseNumbers.roles());
+
+    private final List<Cluster> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(node -> node.system().terminate());
+        nodes.forEach(
+                node -> node.system().getWhenTerminated().toCompletableFuture().join());
+    }
+
+    @Test
+    void a_node_has_the_release_that_it_announces() {
+        assertThat(releaseOf(OWN_ROLES)).isEqualTo(ReleaseNumbers.CURRENT);
+        assertThat(releaseOf("backup,parvi-release-12")).isEqualTo(12);
+    }
+
+    @Test
+    void releases_without_a_number_are_recognised_by_their_roles() {
+        assertThat(releaseOf(ROLES_OF_6)).isEqualTo(6);
+        assertThat(releaseOf(ROLES_OF_5)).isEqualTo(5);
+        assertThat(releaseOf("dc-default")).isEqualTo(5);
+    }
+
+    @Test
+    void the_roles_of_an_application_are_no_release() {
+        assertThat(releaseOf(ROLES_OF_6 + ",release-9,parvi-release-next,consumer-parvi-release-9"))
+                .isEqualTo(6);
+    }
+
+    @Test
+    void nodes_of_release_6_find_their_roles() {
+        assertThat(ReleaseNumbers.roles()).contains(ROLES_OF_6.split(",", -1));
+    }
+
+    @Tag("ci")
+    @Test
+    void a_node_of_release_6_counts_until_it_has_left() {
+        var own = join(OWN_ROLES);
+        assertThat(ReleaseNumbers.allAtLeast(own, 7)).isTrue();
+
+        var old = join(ROLES_OF_6);
+        assertThat(ReleaseNumbers.allAtLeast(own, 6)).isTrue();
+        assertThat(ReleaseNumbers.allAtLeast(own, 7)).isFalse();
+
+        old.leave(old.selfAddress());
+        await().atMost(WAIT_MAX).until(() -> ReleaseNumbers.allAtLeast(own, 7));
+    }
+
+    private Cluster join(String roles) {
+        var node = Cluster.get(LedgerNodes.system("pekko.cluster.roles = [" + roles + "]"));
+        nodes.add(node);
+        node.join(nodes.get(0).selfAddress());
+        for (var each : nodes)
+            await().atMost(WAIT_MAX).until(() -> each.state().members().size() == nodes.size());
+        return node;
+    }
+
+    private static int releaseOf(String roles) {
+        return ReleaseNumbers.announcedBy(Set.of(roles.split(",", -1)));
+    }
+}
