@@ -58,15 +58,17 @@ final class TradeCluster implements AutoCloseable {
         this.folder = folder;
         this.site = site;
         this.provider = provider;
-        pack(Files.createDirectories(folder.resolve("jars")).resolve("trades.jar"));
+        writeJar(folder, Trade.class);
     }
 
-    private static void pack(Path file) throws IOException {
+    /** Packs the trades with this class as their process. Returns the folder of the jar. */
+    static Path writeJar(Path folder, Class<?> process) throws IOException {
+        var jars = Files.createDirectories(folder.resolve("jars"));
         var path = Trade.class.getPackageName().replace('.', '/');
-        try (var jar = new JarOutputStream(Files.newOutputStream(file));
+        try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("trades.jar")));
                 var classes = Files.newDirectoryStream(Path.of("target", "test-classes", path))) {
             jar.putNextEntry(new JarEntry("META-INF/services/" + EventConsumer.class.getName()));
-            jar.write(Trade.class.getName().getBytes(StandardCharsets.UTF_8));
+            jar.write(process.getName().getBytes(StandardCharsets.UTF_8));
             jar.putNextEntry(new JarEntry("META-INF/services/" + Entity.class.getName()));
             jar.write(TradeEntity.class.getName().getBytes(StandardCharsets.UTF_8));
             for (var each : classes) {
@@ -74,6 +76,7 @@ final class TradeCluster implements AutoCloseable {
                 Files.copy(each, jar);
             }
         }
+        return jars;
     }
 
     /** Does not wait until the node is ready. */

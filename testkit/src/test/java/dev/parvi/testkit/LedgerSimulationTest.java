@@ -46,6 +46,14 @@ final class LedgerSimulationTest {
     }
 
     @Test
+    void whatever_operators_leave_behind_is_listed_and_a_cancelled_process_begins_nothing() {
+        var market = Market.operated();
+        simulation(market).run(SEEDS);
+        if (System.getProperty(Simulation.SEEDS) == null)
+            assertThat(market.cases()).containsAll(Market.OPERATED_CASES);
+    }
+
+    @Test
     void each_sale_is_paid_once_across_a_restore() {
         restoredSales().run(SALES_SEEDS);
     }

@@ -15,6 +15,11 @@ final class LongLedgerSimulationTest {
     }
 
     @Test
+    void whatever_operators_leave_behind_is_listed() {
+        LedgerSimulationTest.simulation(Market.operated()).run(SEEDS);
+    }
+
+    @Test
     void a_restore_excuses_only_the_steps_that_it_has_lost() {
         LedgerSimulationTest.simulation(Market.mixed())
                 .breaking(Surroundings::alwaysRecover)

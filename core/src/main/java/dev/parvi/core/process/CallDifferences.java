@@ -49,6 +49,8 @@ final class CallDifferences {
     /** Returns the record as the code has it, with its outcome. */
     static ProcessCall.Builder accept(ProcessCall recorded, ProcessCall.Builder asked) {
         var call = recorded.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations());
+        if (asked.getCompensations() < recorded.getCompensations())
+            call.setPromised(Math.max(recorded.getPromised(), recorded.getCompensations()));
         if (!changesChild(recorded, asked)) return call;
         return asked.hasTask() ? call.setTask(asked.getTask()).setAwaitsEnd(true) : call.clearTask();
     }

@@ -7,6 +7,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.StoredShape;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Cancellation;
 import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.process.journal.Tasks;
@@ -22,9 +23,7 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessWait;
 import dev.parvi.protobuf.ProcessWrite;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -35,7 +34,21 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the calls of a turn with the recorded ones. Decides for each whether it is replayed, takes effect, or stops the function. Not thread-safe. */
+/**
+ * Compares the calls of a turn with the recorded ones. Decides for each whether it is replayed, takes effect, or stops the function. Not thread-safe.
+ *
+ * <p>Its state has three independent parts: the {@link Stage} of the turn, the {@link Code} that runs, and the {@link Order} of its calls. Together with
+ * the stored state, they give the {@link Mode}, which says what a call may do. A violation of these invariants holds the process:
+ *
+ * <ol>
+ *   <li>A new effect begins only in the mode {@code LIVE}, and only after all recorded calls, unless an operator has forced the code.
+ *   <li>A command gets a key only if it may be sent.
+ *   <li>The function fails once, and its compensations begin after that.
+ *   <li>A run ends only after its unsettled effects are marked. Its last write has no data, and so must have no marked call.
+ *   <li>Nothing is written after the end of the turn.
+ *   <li>Groups of calls are not nested.
+ * </ol>
+ */
 final class CallJournal {
     /** A record must fit into a message between nodes, and into an append. */
     static final int VALUE_BYTES_MAX = 448 << 10;
@@ -51,42 +64,108 @@ final class CallJournal {
     private final FunctionGuard guard;
     private final TurnEffects effects;
     private final CallList calls;
-    private CallList visits;
-    private boolean isVisiting;
-    private boolean assumesWait;
-    private final Deque<Runnable> compensations = new ArrayDeque<>();
+    private final Compensations compensations;
     private final ProcessRecord.Builder unstored = ProcessRecord.newBuilder();
     private final ProcessWrite.Builder next = ProcessWrite.newBuilder().setNextTurn(true);
 
     /** The places of the calls from which a rejection or the failure of a step has come. */
     private final Map<Throwable, List<Integer>> sources = new IdentityHashMap<>(2);
 
-    private @Nullable ByteString status;
-    private @Nullable ByteString storedStatus;
-    private int part;
-    private int commands;
-    private int passedCalls;
-    private int passedBytes;
-    private int addedCalls;
-    private int addedBytes;
-    private volatile long nowMillis;
-
     private final Map<String, Boolean> markers = new HashMap<>();
-    private boolean isUndoingChild;
+    private final CustomStatus status = new CustomStatus();
 
-    /** The place of the call whose undo the function runs. */
-    private OptionalInt undoOf = OptionalInt.empty();
+    /** The calls of the function, or of all compensations, for the limits of a run. */
+    private final Usage passed = new Usage();
+
+    /** The calls that have ended in this turn, for its length. */
+    private final Usage added = new Usage();
+
+    private Stage stage = Stage.FUNCTION;
+    private Code code = Code.FUNCTION;
+    private Order order = Order.FIXED;
+    private CallList visits;
+    private int commands;
+    private volatile long nowMillis;
 
     /** The number of calls that the code has repeated or added. */
     private int madeCalls;
 
-    /** The number of compensations at the last call. */
-    private int atLastCall;
+    /** How far the turn has got. It only moves forward, and may skip stages. */
+    private enum Stage {
+        FUNCTION,
+        /** A marker has assumed that a cancelled wait follows it, so the function must not complete. */
+        FUNCTION_BEFORE_CANCELLED_WAIT,
+        /** The function has failed. */
+        COMPENSATIONS,
+        /** All code has run, and the unsettled effects are being marked. */
+        SETTLEMENT,
+        /** The last write of the turn has begun. */
+        OVER
+    }
 
-    private int atCallBeforeGroup;
+    /** What the running code may do with a call that has no recorded outcome. */
+    private enum Mode {
+        /** It completes open calls, and begins new ones. */
+        LIVE,
+        /** It completes open calls, and ends before a new one. */
+        CANCELLED,
+        /** It has failed in an earlier turn or was abandoned, and only repeats its recorded calls. */
+        CLOSED
+    }
 
-    /** The number of compensations before the current {@code all}, or -1 outside of it. */
-    private int beforeGroup = -1;
+    /**
+     * The code that runs.
+     *
+     * @param part 0 for the function, and from 1 on for the compensations
+     * @param undoOf the place of the call whose undo the function runs
+     * @param undoesChild whether that is the undo of a child, which has the rules and the keys of a compensation
+     */
+    private record Code(int part, OptionalInt undoOf, boolean undoesChild) {
+        static final Code FUNCTION = ofPart(0);
+
+        static Code ofPart(int part) {
+            return new Code(part, OptionalInt.empty(), false);
+        }
+    }
+
+    /** In which order a replay must make the calls. */
+    private sealed interface Order {
+        Order FIXED = new Fixed();
+
+        record Fixed() implements Order {}
+
+        /** The calls of {@code all}, or the visits of a fan-out, may have any order. They share the position at which the group has begun. */
+        record Group(Compensations.Position position, boolean areVisits) implements Order {}
+    }
+
+    private static final class Usage {
+        int calls;
+        int bytes;
+
+        void add(int size) {
+            calls++;
+            bytes += size;
+        }
+
+        void clear() {
+            calls = 0;
+            bytes = 0;
+        }
+    }
+
+    private static final class CustomStatus {
+        @Nullable
+        ByteString current;
+
+        @Nullable
+        ByteString stored;
+
+        void addIfChanged(ProcessRecord.Builder record) {
+            if (current == null || current.equals(stored)) return;
+            record.setCustomStatus(current);
+            stored = current;
+        }
+    }
 
     CallJournal(TurnRunner.Start start, FunctionGuard guard, TurnEffects effects) {
         this.start = start;
@@ -96,7 +175,8 @@ final class CallJournal {
         this.calls = new CallList(state.getCallsList());
         this.visits = new CallList(state.getVisitsList());
         this.commands = state.getCommands();
-        this.storedStatus = state.hasCustomStatus() ? state.getCustomStatus() : null;
+        this.compensations = new Compensations(start.isOverridden());
+        if (state.hasCustomStatus()) status.stored = state.getCustomStatus();
         if (start.isForced() && state.getHold().getReason() == HoldReason.CODE_DIFFERS)
             unstored.getInterventionBuilder()
                     .setKind(ProcessIntervention.Kind.FORCED)
@@ -104,15 +184,39 @@ final class CallJournal {
                     .setTimeMillis(start.host().tick().millis());
     }
 
+    private void require(boolean invariant, String violation) {
+        if (!invariant)
+            throw guard.hold(new IllegalStateException(
+                    "a bug in Parvi: " + violation + " (" + stage + ", " + mode() + ", " + code + ")"));
+    }
+
+    private void moveTo(Stage later) {
+        require(stage.compareTo(later) < 0, "the turn goes back to an earlier stage");
+        stage = later;
+    }
+
+    /** A fan-out is one call, so a cancellation does not end its visits. */
+    private Mode mode() {
+        if (hasFailed() || isAbandoned() || isInAbandonedUndo()) return Mode.CLOSED;
+        return isCancelled() && !isVisiting() ? Mode.CANCELLED : Mode.LIVE;
+    }
+
     /** Returns a call of the current part, as it would be recorded. */
     ProcessCall.Builder call(Kind kind, String name) {
-        var call = Calls.of(kind, name).setCompensates(part > 0);
+        var call = Calls.of(kind, name).setCompensates(part() > 0);
         if (ProcessEngine.of(state).isEarlier()) return call;
-        call.setPart(part).setOrdered(beforeGroup < 0).setUndoesChild(isUndoingChild);
-        if (part > 0) return call;
-        return beforeGroup < 0
-                ? call.setCompensations(compensations.size()).setRegistered(compensations.size() - atLastCall)
-                : call.setCompensations(beforeGroup).setRegistered(beforeGroup - atCallBeforeGroup);
+        call.setPart(part()).setOrdered(order instanceof Order.Fixed).setUndoesChild(code.undoesChild);
+        if (part() > 0) return call;
+        var position = position();
+        return call.setCompensations(position.total).setRegistered(position.sinceLastCall);
+    }
+
+    private Compensations.Position position() {
+        return order instanceof Order.Group group ? group.position : compensations.position();
+    }
+
+    private boolean isVisiting() {
+        return order instanceof Order.Group group && group.areVisits;
     }
 
     /** Returns the recorded call that the code repeats, which may be open, or null. Throws if the code differs. */
@@ -126,8 +230,8 @@ final class CallJournal {
                     + ", or has its calls in another order");
         var difference = CallDifferences.describe(call, asked, start.wasForced());
         if (!difference.isEmpty() && !start.isForced() && !isAbandoned()) throw guard.differ(difference);
-        onMade(asked);
-        if (!EarlierUses.countsInputs(state) && !start.wasForced() && !isVisiting && difference.isEmpty())
+        onMade(call.getPlace(), asked);
+        if (!EarlierUses.countsInputs(state) && !start.wasForced() && !isVisiting() && difference.isEmpty())
             CallDifferences.doubt(calls.all(), call, asked)
                     .ifPresent(start.host().observer()::onAdvice);
         list().meet(call);
@@ -136,20 +240,19 @@ final class CallJournal {
         return call;
     }
 
-    private void onMade(ProcessCall.Builder call) {
+    private void onMade(int place, ProcessCall.Builder call) {
         if (call.getKind() == Kind.MARKER) return;
         madeCalls++;
-        if (!isVisiting) atLastCall = call.getCompensations();
+        if (!isVisiting() && part() == 0) compensations.onCall(place, call, position());
     }
 
     private void pass(ProcessCall call) {
-        if (call.getKind() == Kind.MARKER || isVisiting) return;
+        if (call.getKind() == Kind.MARKER || isVisiting()) return;
         nowMillis = Math.max(nowMillis, call.getTimeMillis());
         if (isJoin(call)) return;
-        passedCalls++;
-        passedBytes += call.getName().length()
+        passed.add(call.getName().length()
                 + call.getValue().size()
-                + call.getRejection().getSerializedSize();
+                + call.getRejection().getSerializedSize());
     }
 
     /** Returns whether a wait is only for the end of steps, and so part of their calls. */
@@ -157,17 +260,24 @@ final class CallJournal {
         return call.hasJoin() && call.getJoin().getMode() == ProcessJoin.Mode.ALL;
     }
 
-    /**
-     * Throws unless a new call may take effect. Nothing interrupts the wait for a process that was started. Forced code first gets to the recorded
-     * calls, unless it would have to wait for that, so that it registers their compensations.
-     */
-    void begin(ProcessCall.Builder call, boolean isWait) {
+    /** Throws unless a new call may take effect, or a new wait may begin. Nothing interrupts the wait for a process that was started. */
+    void begin(ProcessCall.Builder call) {
+        begin(call, isJoin(call));
+    }
+
+    /** Throws unless a new query or list may be read. Forced code reads after a cancellation too, to get to the recorded calls and their compensations. */
+    void beginRead(ProcessCall.Builder call) {
+        begin(call, mode() == Mode.CANCELLED && lacksCallsOfFunction());
+    }
+
+    private void begin(ProcessCall.Builder call, boolean passesCancellation) {
         var isChild = call.getKind() == Kind.PROCESS;
-        if (!isChild && isClosed()) throw endPart();
+        var mode = isChild ? Mode.LIVE : mode();
+        if (mode == Mode.CLOSED) throw endPart();
         requireMet(Calls.describe(call.build()));
-        if (!isChild && !isJoin(call) && isCancelled() && (isWait || !calls.hasOutstanding())) throw endPart();
-        var factor = part > 0 ? FOR_COMPENSATIONS : 1;
-        if (!isChild && (passedCalls >= factor * CALLS_MAX && !isJoin(call) || passedBytes >= factor * BYTES_MAX))
+        if (mode == Mode.CANCELLED && !passesCancellation) throw endPart();
+        var factor = part() > 0 ? FOR_COMPENSATIONS : 1;
+        if (!isChild && (passed.calls >= factor * CALLS_MAX && !isJoin(call) || passed.bytes >= factor * BYTES_MAX))
             throw guard.hold(new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "a process may have 10,000 calls, and 1 MiB with their replies; use forEach or continueWith"));
@@ -181,26 +291,20 @@ final class CallJournal {
 
     /** Returns whether an open call gets a further attempt. */
     boolean mayResume() {
-        return !isClosed() && !effects.isRehearsal();
+        return mode() != Mode.CLOSED && !effects.isRehearsal();
     }
 
-    /** Returns whether the function's next call is not made. A cancellation within a turn waits for the end of that turn. */
+    /** Returns whether the function sees a cancellation. It does not reach code that takes effects back. */
     boolean isCancelled() {
-        return !isCompensating()
-                && (ProcessEngine.of(state).hasJournal() ? state.getCancels() : state.getCancelRequested());
+        return !isCompensating() && Cancellation.isSeen(state);
     }
 
     private boolean hasFailed() {
-        return part == 0 && state.hasFailure();
-    }
-
-    /** Returns whether the current part is only replayed. */
-    private boolean isClosed() {
-        return hasFailed() || isAbandoned() || isInAbandonedUndo();
+        return part() == 0 && state.hasFailure();
     }
 
     private boolean isInAbandonedUndo() {
-        return undoOf.isPresent() && isUndoAbandoned(undoOf.getAsInt());
+        return code.undoOf.isPresent() && isUndoAbandoned(code.undoOf.getAsInt());
     }
 
     boolean isUndoAbandoned(int place) {
@@ -209,35 +313,46 @@ final class CallJournal {
 
     /** Ends an abandoned undo after its last recorded call. Repaired code would go on, and take the later calls of the function for its own. */
     void endAbandonedUndo() {
-        if (undoOf.isEmpty()) return;
+        if (code.undoOf.isEmpty()) return;
         var next = calls.firstUnmet();
         for (var each : state.getInterventionsList())
             if (each.hasUndoOf()
-                    && each.getUndoOf() == undoOf.getAsInt()
+                    && each.getUndoOf() == code.undoOf.getAsInt()
                     && (next == null || next.getPlace() >= each.getPlace() + (next.getCancelled() ? 1 : 0)))
                 throw endPart();
     }
 
     /** Runs an undo within the function. If an operator has abandoned it, it only repeats its recorded calls. */
-    boolean inUndo(int place, BooleanSupplier code) {
-        var outer = undoOf;
-        undoOf = OptionalInt.of(place);
+    boolean inUndo(int place, BooleanSupplier undo) {
+        return within(new Code(part(), OptionalInt.of(place), code.undoesChild), undo);
+    }
+
+    /** Runs the undo of a child. */
+    boolean undoChild(BooleanSupplier undo) {
+        return within(new Code(part(), code.undoOf, part() == 0), undo);
+    }
+
+    private boolean within(Code inner, BooleanSupplier undo) {
+        var outer = code;
+        code = inner;
         try {
-            return code.getAsBoolean();
+            return undo.getAsBoolean();
         } finally {
-            undoOf = outer;
+            // The thread of an endless undo may return after another thread has begun the compensations.
+            if (code.equals(inner)) code = outer;
         }
     }
 
     boolean isAbandoned() {
-        return state.getInterventionsList().stream().anyMatch(each -> each.hasPart() && each.getPart() == part);
+        return state.getInterventionsList().stream().anyMatch(each -> each.hasPart() && each.getPart() == part());
     }
 
     /** Returns whether earlier code may have passed the place at which the function is. */
     private boolean isReplaying() {
-        if (calls.firstUnmet() != null || isClosed() || state.hasWait()) return true;
+        if (calls.firstUnmet() != null || mode() == Mode.CLOSED || state.hasWait()) return true;
         // The earlier form has no record of a cancelled wait, which may follow this place.
-        assumesWait = isCancelled() && ProcessEngine.ofKeys(state).isEarlier();
+        var assumesWait = isCancelled() && ProcessEngine.ofKeys(state).isEarlier();
+        if (assumesWait && stage == Stage.FUNCTION) moveTo(Stage.FUNCTION_BEFORE_CANCELLED_WAIT);
         return assumesWait;
     }
 
@@ -259,7 +374,7 @@ final class CallJournal {
 
     /** Returns whether the compensations follow even if the function returns. */
     boolean mustNotComplete() {
-        return isClosed() || assumesWait;
+        return mode() == Mode.CLOSED || stage == Stage.FUNCTION_BEFORE_CANCELLED_WAIT;
     }
 
     /** @param what the call that the code makes in place of a recorded one, if any */
@@ -276,8 +391,15 @@ final class CallJournal {
 
     /** Adds a call before its effect. */
     ProcessCall open(ProcessCall.Builder call) {
-        onMade(call);
+        if (call.getKind() == Kind.STEP || call.getKind() == Kind.FAN_OUT) requireLive();
+        onMade(list().all().size(), call);
         return list().add(call.setTimeMillis(start.millis()));
+    }
+
+    /** Checks the invariant for a new effect. */
+    void requireLive() {
+        require(mode() == Mode.LIVE && !effects.isRehearsal(), "an effect begins in code that is stopped");
+        require(start.isForced() || list().firstUnmet() == null, "an effect begins before a recorded call");
     }
 
     /** Changes a call that stays open. */
@@ -287,6 +409,7 @@ final class CallJournal {
 
     /** Gives a command a key that no other call has had. */
     ProcessCall.Builder numbered(ProcessCall.Builder call) {
+        require(mayResume(), "a command gets a key in code that is only replayed");
         return call.setRevision(start.event().shownRevision()).setNumber(++commands);
     }
 
@@ -294,10 +417,7 @@ final class CallJournal {
     ProcessCall close(ProcessCall.Builder ended) {
         var call = list().set(ended);
         pass(call);
-        if (!isVisiting) {
-            addedCalls++;
-            addedBytes += ended.clone().clearPlace().build().getSerializedSize();
-        }
+        if (!isVisiting()) added.add(ended.clone().clearPlace().build().getSerializedSize());
         return call;
     }
 
@@ -327,24 +447,43 @@ final class CallJournal {
     }
 
     private ProcessWrite.Builder withChanges(ProcessWrite.Builder write) {
-        if (start.isForced() && write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET) calls.excuse(call -> true);
+        require(stage != Stage.OVER, "a write follows the end of the turn");
+        require(!write.hasEnd() && !write.hasRun() || stage == Stage.SETTLEMENT, "a run ends without its settlement");
+        var endsTurn = write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET;
+        // A force ends with a hold too, and the next attempt must not find the same difference again.
+        if (endsTurn
+                || write.getRecord().hasHold() && write.getRecord().getHold().getReason() != HoldReason.CODE_DIFFERS)
+            excuseIfForced();
         write.getRecordBuilder()
                 .mergeFrom(unstored.build())
                 .addAllCalls(calls.takeChanges())
                 .addAllVisits(visits.takeChanges());
         unstored.clear();
+        require(
+                !write.hasEnd() || write.getRecord().getCallsList().stream().noneMatch(ProcessCall::hasUnsettled),
+                "the end of a run replaces a marked call");
+        if (endsTurn) moveTo(Stage.OVER);
         if (write.hasWait() && calls.all().stream().anyMatch(Tasks::isPendingStep))
             write.getWaitBuilder().setHasTasks(true);
         // A replay that is held early has only got to an earlier status.
-        if (status != null && !status.equals(storedStatus) && calls.firstUnmet() == null) {
-            write.getRecordBuilder().setCustomStatus(status);
-            storedStatus = status;
-        }
+        if (calls.firstUnmet() == null) status.addIfChanged(write.getRecordBuilder());
         return write;
     }
 
+    private void excuseIfForced() {
+        if (!start.isForced()) return;
+        calls.excuse(call -> true);
+        visits.excuse(call -> true);
+    }
+
+    /** Makes the last changes to the calls of a run, so that they can be marked. */
+    void beginSettlement() {
+        moveTo(Stage.SETTLEMENT);
+        excuseIfForced();
+    }
+
     void setStatus(ByteString custom) {
-        status = custom;
+        status.current = custom;
     }
 
     boolean endsRun() {
@@ -358,7 +497,7 @@ final class CallJournal {
 
     /** Ends a long turn, so that a cancellation and the removal of old outcomes need not wait. */
     void endIfFull() {
-        if (!isVisiting && guard.guarded(() -> effects.isFull(addedCalls, addedBytes)))
+        if (!isVisiting() && guard.guarded(() -> effects.isFull(added.calls, added.bytes)))
             throw guard.stop(Stop.Kind.TURN, null);
     }
 
@@ -366,13 +505,13 @@ final class CallJournal {
     ProcessCall repeatOrAwait(ProcessCall.Builder call, ProcessWait.Builder wait) {
         var over = repeat(call);
         if (over != null) return over;
-        begin(call, true);
+        begin(call);
         throw await(wait.setCall(
                 ProcessEngine.of(state).hasJournal() ? call.setPlace(calls.all().size()) : call));
     }
 
     Stop await(ProcessWait.Builder wait) {
-        undoOf.ifPresent(wait::setUndoOf);
+        code.undoOf.ifPresent(wait::setUndoOf);
         next.setWait(wait);
         return guard.stop(Stop.Kind.TURN, null);
     }
@@ -413,14 +552,12 @@ final class CallJournal {
 
     /** Lets the following calls have any order. */
     void beginUnordered(boolean areVisits) {
-        atCallBeforeGroup = atLastCall;
-        beforeGroup = compensations.size();
-        isVisiting = areVisits;
+        require(order instanceof Order.Fixed, "a group of calls begins within another one");
+        order = new Order.Group(compensations.position(), areVisits);
     }
 
     void endUnordered() {
-        beforeGroup = -1;
-        isVisiting = false;
+        order = Order.FIXED;
     }
 
     void clearVisits() {
@@ -428,23 +565,12 @@ final class CallJournal {
         unstored.setClearsVisits(true);
     }
 
-    /** Runs the undo of a child. Within the function, it has the rules and the keys of a compensation. */
-    void undoChild(Runnable code) {
-        var outer = isUndoingChild;
-        isUndoingChild = part == 0;
-        try {
-            code.run();
-        } finally {
-            isUndoingChild = outer;
-        }
-    }
-
     boolean isCompensating() {
-        return part > 0 || isUndoingChild;
+        return part() > 0 || code.undoesChild;
     }
 
-    int compensations() {
-        return compensations.size();
+    Compensations compensations() {
+        return compensations;
     }
 
     int madeCalls() {
@@ -453,7 +579,7 @@ final class CallJournal {
 
     void onFailure(Runnable compensation) {
         requireFunction();
-        compensations.push(compensation);
+        compensations.add(compensation);
     }
 
     void requireFunction() {
@@ -466,10 +592,11 @@ final class CallJournal {
     ProcessFailure fail(ProcessFailure.Builder now) {
         var missing = calls.firstUnmet();
         if (missing != null && !missing.getCompensates()) requireMet("");
-        if (calls.hasOutstanding() && missingCompensations() > 0 && !isAbandoned())
-            throw guard.differ("the function ends before it has registered " + missingCompensations()
+        if (lacksCallsOfFunction() && missingCompensations() > 0 && !isAbandoned())
+            throw guard.differ("the function " + (isCancelled() ? "is cancelled, and so begins no new effect. It " : "")
+                    + "ends before it has registered " + missingCompensations()
                     + " of its compensations, which --force cannot change");
-        now.setCompensations(compensations.size());
+        now.setCompensations(compensations.total());
         var failure = state.hasFailure() ? state.getFailure().toBuilder() : now;
         if (failure.getCompensations() != now.getCompensations() && !start.isForced() && !isAbandoned())
             throw guard.differ("the function ends with " + now.getCompensations() + " compensations instead of "
@@ -477,26 +604,33 @@ final class CallJournal {
         // Compensations that have begun in the earlier form keep their time.
         if (ProcessEngine.of(state).isEarlier() || !state.hasFailure() && missing != null && missing.getCompensates())
             failure.clearTimeMillis();
+        if (now.getCompensations() < failure.getCompensations())
+            failure.setPromised(Math.max(failure.getPromised(), failure.getCompensations()));
         var ended = failure.setCompensations(now.getCompensations()).build();
         if (!ended.equals(state.getFailure())) unstored.setFailure(ended);
         nowMillis = Math.max(nowMillis, ended.getTimeMillis());
-        passedCalls = 0;
-        passedBytes = 0;
+        passed.clear();
+        moveTo(Stage.COMPENSATIONS);
         return ended;
+    }
+
+    private boolean lacksCallsOfFunction() {
+        return calls.outstanding().anyMatch(call -> !call.getCompensates());
     }
 
     /** Returns the next compensation, or null after the last one. */
     @Nullable
     Runnable nextPart() {
-        part++;
-        return compensations.poll();
+        require(stage == Stage.COMPENSATIONS, "a compensation begins before the function has failed");
+        code = Code.ofPart(part() + 1);
+        return compensations.next();
     }
 
     /** Accepts that an abandoned part lacks recorded calls, if the operator has seen that. Otherwise another compensation may have taken its number. */
     void excusePart() {
         if (lacksCalls()
                 && state.getInterventionsList().stream()
-                        .noneMatch(each -> each.getPart() == part && each.getLacksCalls())) requireMet("");
+                        .noneMatch(each -> each.getPart() == part() && each.getLacksCalls())) requireMet("");
         calls.excuse(this::isOfPart);
     }
 
@@ -506,12 +640,12 @@ final class CallJournal {
     }
 
     private boolean isOfPart(ProcessCall call) {
-        return part == 0 ? !call.getCompensates() : call.getPart() <= part || compensations.isEmpty();
+        return part() == 0 ? !call.getCompensates() : call.getPart() <= part() || !compensations.hasNext();
     }
 
     /** Notes the calls that an operator can try again if this failure ends a compensation. */
     <T extends Throwable> T blame(T failure, List<Integer> places) {
-        if (!isVisiting)
+        if (!isVisiting())
             sources.computeIfAbsent(failure, first -> new ArrayList<>()).addAll(places);
         return failure;
     }
@@ -533,7 +667,7 @@ final class CallJournal {
                                         && call.getFanOut().getVisited()
                                                         + visits.all().size()
                                                 > 0)
-                        && call.getPart() == part
+                        && call.getPart() == part()
                         && !call.getOptional())
                 .toList();
     }
@@ -544,11 +678,11 @@ final class CallJournal {
                 .mapToInt(ProcessCall::getCompensations)
                 .max()
                 .orElse(0);
-        return part > 0 ? 0 : Math.max(recorded, state.getFailure().getCompensations()) - compensations.size();
+        return part() > 0 ? 0 : Math.max(recorded, state.getFailure().getCompensations()) - compensations.total();
     }
 
     private CallList list() {
-        return isVisiting ? visits : calls;
+        return isVisiting() ? visits : calls;
     }
 
     CallList calls() {
@@ -560,7 +694,7 @@ final class CallJournal {
     }
 
     int part() {
-        return part;
+        return code.part;
     }
 
     Instant now() {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The recorded calls of a process or of the visits of its fan-out, with what a replay has met and what it has changed. Not thread-safe. */
@@ -22,7 +23,7 @@ final class CallList {
     private final BitSet ordered = new BitSet();
     private final BitSet unmet = new BitSet();
 
-    /** The calls of the function that the replay has not met, also the optional ones. */
+    /** The calls that the replay has not met, also the optional ones. */
     private final BitSet outstanding = new BitSet();
 
     private final BitSet changed = new BitSet();
@@ -53,7 +54,7 @@ final class CallList {
             if (call.getKind() == ProcessCall.Kind.MARKER) continue;
             ordered.set(place, call.getOrdered() || Calls.isTimed(call));
             unmet.set(place, !call.getOptional());
-            outstanding.set(place, !call.getCompensates());
+            outstanding.set(place);
         }
     }
 
@@ -83,8 +84,9 @@ final class CallList {
         return unmet.isEmpty() ? null : calls.get(unmet.nextSetBit(0));
     }
 
-    boolean hasOutstanding() {
-        return !outstanding.isEmpty();
+    /** Returns the recorded calls that the replay has not met, also the optional ones. */
+    Stream<ProcessCall> outstanding() {
+        return outstanding.stream().mapToObj(calls::get);
     }
 
     /** Accepts that the code has not made these calls. It may still make them later. */

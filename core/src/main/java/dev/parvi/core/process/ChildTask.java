@@ -4,7 +4,6 @@ import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.ProcessCall;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +59,7 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
             var journal = scope.journal();
             var before = journal.madeCalls();
             try {
-                var isComplete = new AtomicBoolean();
-                journal.undoChild(() -> isComplete.set(code.test(result.join())));
-                return isComplete.get();
+                return journal.undoChild(() -> code.test(result.join()));
             } finally {
                 hasUndoBegun = journal.madeCalls() > before;
             }

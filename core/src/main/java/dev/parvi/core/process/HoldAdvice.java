@@ -12,7 +12,7 @@ public final class HoldAdvice {
         return switch (reason) {
             case CODE_DIFFERS ->
                 "Restore the earlier code and run " + command
-                        + " --retry. Or accept the new code with --force, or end the process with --abandon, which may not undo what follows the difference.";
+                        + " --retry. Or accept the new code with --force, or end the process with --abandon. Both list what the new code does not undo as unsettled.";
             case COMPENSATION_FAILED ->
                 "Correct the cause and run " + command + " --retry. Or leave this compensation out with --abandon.";
             case NO_OUTCOME ->

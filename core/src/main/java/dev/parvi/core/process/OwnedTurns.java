@@ -67,6 +67,9 @@ public final class OwnedTurns {
         // The worker may have begun this turn already. Its open call must not be made before its record is stored.
         if (isAhead && state.getCallsList().stream().anyMatch(call -> Calls.isOpen(call) && !call.hasTask()))
             return true;
+        // Likewise, the function must not see a cancellation that may never be stored.
+        if (isAhead && state.getCancelRequested() && (state.hasHold() || state.getInterventionsCount() > 0))
+            return true;
         var ended = event.getContinued().getCall();
         var line =
                 ended.getCancelled() || ended.getKind() == ProcessCall.Kind.SIGNAL && ended.hasValue() ? urgent : usual;

@@ -220,10 +220,11 @@ final class ProcessCommands {
         var outer = visit;
         for (var asked : answered) {
             visit = asked.visit;
-            var before = journal.compensations();
+            var before = journal.compensations().total();
             asked.answer.complete(outcomes.next());
-            if (!asked.awaitsEnd) continue;
-            if (group == null || journal.compensations() > before) scope.run().settle(asked.place);
+            if (asked.visit != null) continue;
+            if (!asked.awaitsEnd || group == null || journal.compensations().total() > before)
+                scope.run().settle(asked.place);
             else childrenOfAll.add(asked.place);
         }
         visit = outer;
@@ -241,13 +242,15 @@ final class ProcessCommands {
             var call = journal.call(Kind.COMMAND, Calls.nameOf(command.method().name(), command.entity()))
                     .setDigest(OutcomeRecords.digest(command.request()));
             if (asked.isTask) call.setTask(ProcessTask.getDefaultInstance());
-            if (asked.hasUndo)
-                call.setCompensations(call.getCompensations() + 1).setRegistered(call.getRegistered() + 1);
+            if (asked.hasUndo) Compensations.countUndo(call);
             var recorded = journal.repeat(call);
             asked.call = recorded == null ? call.build() : recorded;
             if (recorded == null) added.add(asked);
         }
-        if (!added.isEmpty()) journal.begin(added.get(0).call.toBuilder(), false);
+        if (added.stream().anyMatch(asked -> !asked.command.method().isQuery())) {
+            journal.begin(added.get(0).call.toBuilder());
+            journal.requireLive();
+        } else if (!added.isEmpty()) journal.beginRead(added.get(0).call.toBuilder());
         for (var asked : round)
             if (asked.awaitsEnd && !journal.isCompensating()) requireNewChild(asked, added.contains(asked));
         for (var asked : added) asked.call = journal.open(asked.call.toBuilder());

@@ -66,7 +66,7 @@ final class ProcessLists {
         var asked = callOf(Kind.LIST, request);
         var call = journal.repeat(asked);
         if (call == null) {
-            journal.begin(asked, false);
+            journal.beginRead(asked);
             var page = guard.guarded(() -> scope.effects().list(request, pages));
             var value = ListedIds.newBuilder()
                     .addAllIds(page.ids())
@@ -118,7 +118,7 @@ final class ProcessLists {
                 && !scope.start().wasForced())
             throw guard.differ(
                     "the visits of forEach have changed a variable, and a replay skips them; return the values from the visits of process.collect instead. This process has lost them, and --force continues without them");
-        if (call == null) journal.begin(asked, false);
+        if (call == null) journal.begin(asked);
         else if (Calls.isOpen(call) && !journal.mayResume() && !scope.effects().isRehearsal()) throw journal.endPart();
         if (call == null || Calls.isOpen(call)) {
             var visits = new Visits<>(list, name, fold, visit, contents);
@@ -130,6 +130,7 @@ final class ProcessLists {
                             : visits.begin(asked));
             journal.endIfFull();
         }
+        if (!call.getLeavesEffects()) scope.run().settle(call.getPlace());
         if (call.hasRejection()) throw Calls.rejection(call.getRejection());
         return call;
     }
@@ -226,11 +227,9 @@ final class ProcessLists {
                         .map(entity -> new ProcessCommands.Visit(
                                 entity, name, new HashMap<>(), scope.keys().random(name + entity)))
                         .toList();
-                journal.beginUnordered(true);
-                var results = commands.<T>visit(group, visit);
-                journal.requireMet("");
-                journal.endUnordered();
-                add(results, call);
+                add(visitAll(group), call);
+                if (journal.visits().outstanding().anyMatch(left -> left.getNumber() > 0 && !left.hasRejection()))
+                    call.setLeavesEffects(true);
                 call.getFanOutBuilder().setVisited(from + group.size());
                 if (journal.visits().all().stream().anyMatch(ProcessCall::getErasable)) call.setErasable(true);
                 if (call.getCaptured().isEmpty() && !Captures.contentsOf(visit).equals(contents))
@@ -239,6 +238,17 @@ final class ProcessLists {
                 journal.update(call);
             }
             return journal.close(ended(call));
+        }
+
+        private List<CompletableFuture<? extends T>> visitAll(List<ProcessCommands.Visit> group) {
+            journal.beginUnordered(true);
+            try {
+                var results = commands.<T>visit(group, visit);
+                journal.requireMet("");
+                return results;
+            } finally {
+                journal.endUnordered();
+            }
         }
 
         private void add(List<CompletableFuture<? extends T>> results, ProcessCall.Builder call) {

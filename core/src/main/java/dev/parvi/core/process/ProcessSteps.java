@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * as does one whose attempt is too slow. An attempt counts when it has ended, or a crash could use up the last one although it has succeeded.
  */
 final class ProcessSteps {
+    /** The start of the name of the step that undoes another one. */
+    static final String UNDO = "undo ";
+
     private static final int NAME_LENGTH_MAX = 200;
 
     /** The time for storing the outcome of an attempt. */
@@ -126,19 +129,19 @@ final class ProcessSteps {
     private <T> Begun<T> begin(
             Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo, boolean asTask) {
         if (undo != null) journal.requireFunction();
-        if (undo != null && engine.hasJournal())
-            asked.setCompensations(asked.getCompensations() + 1).setRegistered(asked.getRegistered() + 1);
+        if (undo != null && engine.hasJournal()) Compensations.countUndo(asked);
         var call = journal.repeat(asked);
         var isRepeated = call != null && engine.hasJournal();
         if (call == null) call = add(step, asked, asTask);
-        else if (Captures.differ(call.getCaptured(), asked.getCaptured()))
-            throw guard.misuse(
-                    Calls.describe(call)
-                            + " uses other values in a replay, such as a new UUID or time; take them from process.random(), process.now() or a step");
+
         var begun = new Begun<>(step, call.getPlace(), undo);
         // An undo that does not end is reported as its step.
         if (isUndoing) scope.run().settle(begun.place);
         if (undo != null) scope.run().undoOnFailure(begun::undo);
+        if (Captures.differ(call.getCaptured(), asked.getCaptured()))
+            throw guard.misuse(
+                    Calls.describe(call)
+                            + " uses other values in a replay, such as a new UUID or time; take them from process.random(), process.now() or a step");
         var runsAgain =
                 scope.start().isForced() && !Tasks.isPendingStep(call) && !StepResults.isReadable(call, step.type);
         if (call.hasTask()) onTask(runsAgain ? journal.update(Calls.reopened(call)) : call, step);
@@ -156,7 +159,7 @@ final class ProcessSteps {
 
     private ProcessCall add(Request<?> step, ProcessCall.Builder asked, boolean asTask) {
         if (step.type != void.class) guard.guarded(() -> StepResults.supported(step.type));
-        journal.begin(asked, false);
+        journal.begin(asked);
         // The key depends on events that may be erased before this one.
         if (scope.start().state().getRuns() > 0) asked.setStepKey(scope.keys().ofStep(asked.build()));
         return asTask ? journal.add(asked.setTask(taskOf(step, false))) : journal.open(asked);
@@ -265,7 +268,7 @@ final class ProcessSteps {
                                 ? step.retry.timeout()
                                 : Retry.forever().timeout());
         var request = new Request<>(
-                "undo " + step.name,
+                UNDO + step.name,
                 ResultValues.digestOf(key),
                 void.class,
                 step.retry

@@ -158,7 +158,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             }
             case RECORDED -> {
                 var abandoned = event.getRecorded().getIntervention();
-                if (abandoned.hasPart() && abandoned.getPart() == 0) cancelChildren(own, context);
+                if (abandoned.hasPart() && abandoned.getPart() == 0)
+                    cancelChildren(own, context.state(ProcessState.class).getCallsList(), context);
             }
             case ADVANCED, ATTEMPTED, SIGNALLED, JOINED, REPORTED, FORGOTTEN, COUNTED -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
@@ -230,10 +231,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         Tasks.runningChildren(state).forEach(child -> cancel(child, own, context));
     }
 
-    /** An abandoned function may never get to its waits, which would pass the cancellation on. */
-    private static void cancelChildren(EntityName own, DeliveryContext context) {
+    /** A function that is held or abandoned may never get to its waits, which would pass the cancellation on. */
+    static void cancelChildren(EntityName own, List<ProcessCall> calls, DeliveryContext context) {
         var running = new LinkedHashSet<String>();
-        for (var call : context.state(ProcessState.class).getCallsList())
+        for (var call : calls)
             if (call.getAwaitsEnd() && !call.hasRejection() && Calls.isCancellable(call))
                 running.add(Calls.receiverOf(call));
             else if (call.getKind() == ProcessCall.Kind.PROCESS) running.remove(call.getName());

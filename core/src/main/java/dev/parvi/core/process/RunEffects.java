@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.results.ResultValues;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
@@ -15,6 +17,7 @@ import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.UnsettledEffect;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,14 +35,14 @@ final class RunEffects {
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final ProcessKeys keys;
-    private final boolean wasForced;
+    private final TurnRunner.Start start;
     private final BitSet settled = new BitSet();
     private final BitSet settledParts = new BitSet();
     private final BitSet abandonedUndos = new BitSet();
     private OptionalInt failedUndo = OptionalInt.empty();
 
-    RunEffects(ProcessKeys keys, FunctionGuard guard, CallJournal journal, boolean wasForced) {
-        this.wasForced = wasForced;
+    RunEffects(TurnRunner.Start start, ProcessKeys keys, FunctionGuard guard, CallJournal journal) {
+        this.start = start;
         this.state = keys.state();
         this.guard = guard;
         this.journal = journal;
@@ -81,7 +84,7 @@ final class RunEffects {
 
     /** Returns false if an earlier release has passed the failure on. Forced code leaves out recorded calls, so these do not show that. */
     private boolean holdsForUndo(int place) {
-        return journal.isAfter(OWN_MARKER + "undo " + place) || wasForced && EarlierUses.countsInputs(state);
+        return journal.isAfter(OWN_MARKER + "undo " + place) || start.wasForced() && EarlierUses.countsInputs(state);
     }
 
     /** An abandoned undo may be half done, so its effect stays unsettled. */
@@ -108,7 +111,7 @@ final class RunEffects {
 
     /** Registers an undo as a compensation. If that is abandoned, its call is reported. */
     void undoOnFailure(Runnable undo) {
-        journal.onFailure(() -> {
+        journal.compensations().addUndo(() -> {
             settlePart();
             undo.run();
         });
@@ -166,6 +169,7 @@ final class RunEffects {
 
     /** Stores the marks before the end of the run. If a cancellation overtakes that end, the compensations may remove some again. */
     void markUnsettled() {
+        journal.beginSettlement();
         if (ProcessEngine.of(state).isEarlier()) return;
         var calls = List.copyOf(journal.calls().all());
         var results = new HashMap<String, ProcessCall>();
@@ -173,35 +177,69 @@ final class RunEffects {
             for (var call : each)
                 if (call.getKind() == ProcessCall.Kind.PROCESS && Calls.hasOutcome(call))
                     results.put(call.getName(), call);
-        var hasChanged = markAbandonedParts(calls);
+        var owed = journal.part() > 0 ? owedCompensations(calls) : new HashMap<String, UnsettledEffect>();
+        if (start.isOverridden()) settleUndoneSteps(calls);
+        var hasChanged = !owed.isEmpty();
         for (var call : calls) {
-            if (isOwnMarker(call)) continue;
-            var effect = settled.get(call.getPlace()) ? Optional.<UnsettledEffect>empty() : effectOf(call, results);
+            var effect = isOwnMarker(call)
+                    ? Optional.ofNullable(owed.remove(call.getName()))
+                    : settled.get(call.getPlace()) ? Optional.<UnsettledEffect>empty() : effectOf(call, results);
             if (effect.isEmpty() && !call.hasUnsettled()) continue;
             var marked = call.toBuilder().clearUnsettled();
             effect.ifPresent(marked::setUnsettled);
             journal.calls().set(marked);
             hasChanged = true;
         }
+        owed.forEach((name, effect) -> journal.add(journal.call(ProcessCall.Kind.MARKER, name)
+                .setValue(ByteString.EMPTY)
+                .setUnsettled(effect)));
         if (hasChanged) journal.write(ProcessWrite.newBuilder());
     }
 
-    /** No call says what a compensation was meant to take back, so a marker carries its report. Returns whether one was added. */
-    private boolean markAbandonedParts(List<ProcessCall> calls) {
-        for (var part = settledParts.nextClearBit(1);
-                part < journal.part();
-                part = settledParts.nextClearBit(part + 1)) {
-            var name = OWN_MARKER + "compensation " + part;
-            if (calls.stream().noneMatch(call -> call.getName().equals(name)))
-                journal.add(journal.call(ProcessCall.Kind.MARKER, name)
-                        .setValue(ByteString.EMPTY)
-                        .setUnsettled(UnsettledEffect.newBuilder()
-                                .setWhat("the work behind the abandoned compensation " + part)));
-        }
-        return journal.calls().all().size() > calls.size();
+    /** No call says what a compensation was meant to take back, so a marker carries its report. Returns the reports by the names of their markers. */
+    private Map<String, UnsettledEffect> owedCompensations(List<ProcessCall> calls) {
+        var owed = new LinkedHashMap<String, UnsettledEffect>();
+        // Forced code may leave out the call at which a compensation has failed, and make no other one in its place.
+        journal.calls()
+                .outstanding()
+                .filter(call -> call.getCompensates() && call.hasRejection() && isLastOfPart(call, calls))
+                .forEach(call -> settledParts.clear(call.getPart()));
+        for (var part = settledParts.nextClearBit(1); part < journal.part(); part = settledParts.nextClearBit(part + 1))
+            owed.put(OWN_MARKER + "compensation " + part, workBehind("the abandoned compensation " + part));
+        var dropped = journal.compensations().dropped(calls, state.getFailure());
+        dropped.undos().forEach(settled::clear);
+        for (var each : dropped.others()) owed.put(OWN_MARKER + "dropped " + owed.size(), workBehind(each));
+        return owed;
     }
 
-    /** A command or fan-out stays open only if an operator has given it up. */
+    private static boolean isLastOfPart(ProcessCall call, List<ProcessCall> calls) {
+        return calls.subList(call.getPlace() + 1, calls.size()).stream()
+                .noneMatch(later -> later.getPart() == call.getPart() && !later.getOptional());
+    }
+
+    private static UnsettledEffect workBehind(String compensation) {
+        return UnsettledEffect.newBuilder()
+                .setWhat("the work behind " + compensation)
+                .build();
+    }
+
+    /** Overridden code may get neither to a step nor to its recorded undo. The input of an undo is the key of its step. */
+    private void settleUndoneSteps(List<ProcessCall> calls) {
+        var undos = new HashMap<ByteString, Integer>();
+        journal.calls()
+                .outstanding()
+                .filter(call -> call.hasValue() && call.getName().startsWith(ProcessSteps.UNDO))
+                .forEach(undo -> undos.put(undo.getDigest(), undo.getPlace()));
+        for (var step : calls) {
+            if (step.getKind() != ProcessCall.Kind.STEP || settled.get(step.getPlace())) continue;
+            var undo = undos.get(ResultValues.digestOf(keys.ofStep(step)));
+            if (undo == null) continue;
+            settled.set(step.getPlace());
+            settled.set(undo);
+        }
+    }
+
+    /** The function gets the outcome of each command and fan-out, unless an operator has given it up, or has accepted code that leaves it out. */
     private Optional<UnsettledEffect> effectOf(ProcessCall call, Map<String, ProcessCall> results) {
         if (call.getKind() == ProcessCall.Kind.STEP)
             return mayHaveEffect(call) ? effect(keys.ofStep(call), call.hasValue()) : Optional.empty();
@@ -211,9 +249,20 @@ final class RunEffects {
                     ? effect(Calls.receiverOf(call), result != null)
                     : Optional.empty();
         }
-        if (!Calls.isOpen(call)) return Optional.empty();
-        if (call.hasFanOut()) return effect("", false);
-        return call.getNumber() > 0 ? effect(Calls.receiverOf(call), false) : Optional.empty();
+        if (call.getKind() == ProcessCall.Kind.FAN_OUT) return effect("", call.hasValue());
+        return isSent(call) && !call.hasRejection()
+                ? effect(Calls.receiverOf(call), call.hasValue())
+                : Optional.empty();
+    }
+
+    /** Returns false for a query. The earlier form has given its commands no numbers. */
+    private boolean isSent(ProcessCall call) {
+        if (call.getNumber() > 0) return true;
+        if (call.getKind() != ProcessCall.Kind.COMMAND || !keys.areEarlier() || !call.hasValue() || !call.getOptional())
+            return false;
+        var type = start.host().type(EntityName.parse(Calls.receiverOf(call)).type());
+        var method = type == null ? null : type.method(Calls.rpcOf(call));
+        return method == null || !method.isQuery();
     }
 
     private static Optional<UnsettledEffect> effect(String key, boolean hasSucceeded) {

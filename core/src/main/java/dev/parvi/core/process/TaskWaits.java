@@ -65,7 +65,7 @@ final class TaskWaits {
                 && !join.getMembersList().contains(over.getJoin().getWinner())) over = journal.repeat(asked);
         if (over != null && over.getCancelled()) throw journal.endPart();
         if (over != null) return over;
-        journal.begin(asked, true);
+        journal.begin(asked);
         throw endTurn(wait.setCall(asked));
     }
 

@@ -71,6 +71,13 @@ public final class TurnRunner {
             return isForced || state.getWasForced();
         }
 
+        /** Returns whether an operator has forced or abandoned anything in this run. */
+        boolean isOverridden() {
+            return wasForced()
+                    || state.getInterventionsList().stream()
+                            .anyMatch(each -> each.getKind() == ProcessIntervention.Kind.ABANDONED);
+        }
+
         /** Returns a command for the entity of the process. */
         EntityCommand own(String method, Message request) {
             return Calls.own(process.type(), EntityName.parse(entity()).id(), method, request);
@@ -88,8 +95,7 @@ public final class TurnRunner {
         this.guard = new FunctionGuard(start.host());
         this.journal = new CallJournal(start, guard, effects);
         var keys = new ProcessKeys(start.entity(), state);
-        this.scope = new Scope(
-                start, guard, journal, effects, keys, new RunEffects(keys, guard, journal, start.wasForced()), done);
+        this.scope = new Scope(start, guard, journal, effects, keys, new RunEffects(start, keys, guard, journal), done);
         this.context = new FunctionContext(scope);
     }
 
@@ -216,8 +222,11 @@ public final class TurnRunner {
             if (failure != null && !journal.isAbandoned()) throw guard.hold(isOwn ? ofCompensation(failure) : failure);
         } else if (failure != null || !isOwn) endFunction(failure, isOwn);
         if (end.getStatus() != Status.COMPLETED) {
-            // A compensation must not overtake the task that it takes back.
-            var stop = new TaskWaits(scope).stopping(call -> call.getPart() <= journal.part());
+            // A compensation must not overtake the task that it takes back. Overridden code may lack the compensation
+            // that has started a task.
+            var isLast = !journal.compensations().hasNext()
+                    && (start.isForced() || journal.calls().firstUnmet() == null);
+            var stop = new TaskWaits(scope).stopping(call -> isLast || call.getPart() <= journal.part());
             if (stop.isPresent() && !effects.isRehearsal()) {
                 journal.write(ProcessWrite.newBuilder().setWait(stop.get()));
                 return null;
@@ -252,11 +261,16 @@ public final class TurnRunner {
                 .setRejection(Calls.rejected(ProcessCall.newBuilder(), rejection == null ? CANCELLED : rejection)
                         .getRejection())
                 .setTimeMillis(
-                        isBug || journal.isAbandoned() ? start.host().tick().millis() : start.millis()));
+                        isBug || journal.isAbandoned() || mayBeCancelledWithinTurn() ? start.host().tick().millis() : start.millis()));
         end.setStatus(recorded.getStatus()).setResult(ProcessCall.newBuilder().setRejection(recorded.getRejection()));
     }
 
-    /** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
+    /** The compensations must not get a time from before their cancellation. */
+private boolean mayBeCancelledWithinTurn() {
+return journal.isCancelled() && !StoredCalls.eventIn(start.event()).getContinued().getCall().getCancelled();
+}
+
+/** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
     private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
         if (failure instanceof StepFailed)
             return Rejection.of(

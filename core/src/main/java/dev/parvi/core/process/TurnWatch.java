@@ -8,6 +8,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.DurableProcess;
@@ -69,7 +70,7 @@ final class TurnWatch {
     }
 
     private CompletableFuture<Void> run(long place) {
-        var running = CompletableFuture.supplyAsync(() -> (ProcessState) delivery.stateAt(place), host::run)
+        var running = CompletableFuture.supplyAsync(() -> stateToResume(place), host::run)
                 .thenCompose(state -> {
                     var hold = state.getHold();
                     if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
@@ -82,6 +83,17 @@ final class TurnWatch {
                 });
         keepOpen(running);
         return running;
+    }
+
+    /** The event of a cancellation waits behind the held turn, and the children must not go on meanwhile. */
+    private ProcessState stateToResume(long place) {
+        var state = (ProcessState) delivery.stateAt(place);
+        if (state.hasHold() && state.getCancelRequested())
+            ProcessWorker.cancelChildren(
+                    EntityName.parse(context.stored().log()),
+                    state.getCallsList().stream().filter(Calls::hasOutcome).toList(),
+                    context);
+        return state;
     }
 
     /** A turn has time limits of its own. */

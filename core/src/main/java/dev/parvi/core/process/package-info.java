@@ -60,7 +60,8 @@
  * the function's failure with their number, and no release can revoke it. An operator can abandon the part that is held; the next one then follows.
  *
  * <p>An operator can also <i>force</i> code that differs. The recorded calls that it has not made become <i>optional</i>: it may make them later, and
- * then gets their outcomes. A function sees a cancellation from its next turn on ({@code cancels}), so that it is not stopped between two commands.
+ * then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and {@code Compensations}
+ * finds the recorded compensations that it lacks. {@code Cancellation} decides from when a function sees its cancellation.
  *
  * <h2>The earlier form</h2>
  *

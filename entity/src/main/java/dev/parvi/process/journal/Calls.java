@@ -61,6 +61,10 @@ public final class Calls {
         return rpc + " of " + entity;
     }
 
+    public static String rpcOf(ProcessCall command) {
+        return command.getName().split(" of ", 2)[0];
+    }
+
     public static String receiverOf(ProcessCall command) {
         return command.getName().split(" of ", 2)[1];
     }

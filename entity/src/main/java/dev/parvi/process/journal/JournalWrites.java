@@ -115,6 +115,7 @@ public final class JournalWrites {
                         n,
                         state.getCalls(call.getPlace()).toBuilder()
                                 .setOptional(call.getOptional())
+                                .setPromised(call.getPromised())
                                 .setCompensations(call.getCompensations()));
         }
         return merged.build();
@@ -252,7 +253,12 @@ public final class JournalWrites {
                 .setPlace(state.getCallsCount());
     }
 
-    private static ProcessEvent recorded(ProcessRecord record) {
-        return ProcessEvent.newBuilder().setRecorded(record).build();
+    private ProcessEvent recorded(ProcessRecord record) {
+        return ProcessEvent.newBuilder()
+                .setRecorded(
+                        Cancellation.isUnrecorded(state)
+                                ? record.toBuilder().setCancels(true).build()
+                                : record)
+                .build();
     }
 }

@@ -98,6 +98,7 @@ public record ProcessWaits(ProcessState state, Instant now, ProcessEngine nextEn
     public List<ProcessEvent> cancel() {
         if (state.getStatus() != ProcessInfo.Status.CANCELLED) requireRunning();
         if (state.getCancelRequested()) return List.of();
+        if (Cancellation.isInterrupted(state)) return List.of(cancelRequested(), Cancellation.fence(state));
         return state.hasWait() && isCancellable(state.getWait())
                 ? List.of(cancelRequested(), cancelled(state.getWait().getCall()))
                 : List.of(cancelRequested());

@@ -207,6 +207,11 @@ final class ChangedWireIT {
             await().atMost(WAIT_MAX)
                     .until(() -> run(new ConsumersCommand(), "wire-process").contains("wire/" + id));
             run(new ConsumersCommand(), "wire-process", "--force", "wire/" + id);
+            if (id.equals("forced")) continue;
+            // A cancelled process pays no fee to get to its compensation, so it needs the earlier code.
+            await().atMost(WAIT_MAX)
+                    .until(() -> run(new ProcessesCommand(), "wire/" + id).contains("begins no new effect"));
+            IN_USE.functions.put(id, earlier);
         }
 
         assertThat(List.of(end("forced"), end("withdrawn")))
@@ -214,6 +219,7 @@ final class ChangedWireIT {
         assertThat(Stream.of("forced", "forced-fee", "withdrawn", "withdrawn-refund")
                         .map(ChangedWireIT::balance))
                 .containsOnly(1L);
+        assertThat(balance("withdrawn-fee")).isZero();
     }
 
     @Test
@@ -438,6 +444,28 @@ final class ChangedWireIT {
         run(new ProcessesCommand(), "wire/buggy", "--abandon");
         end("buggy");
         assertThat(balance("buggy-other")).isZero();
+    }
+
+    @Test
+    void a_held_process_passes_its_cancellation_on_to_its_children() {
+        IN_USE.functions.put("of-held", Release::awaitApproval);
+        Consumer<ProcessContext> earlier = process -> {
+            process.startChild(() -> WireClient.of(process).run("of-held", wire("a", "b", 1)));
+            Release.awaitApproval(process);
+            pay(process, "held-parent");
+        };
+        begin("held-parent", earlier);
+        var wire = WireHttpClient.of(parvi, "held-parent");
+        wire.get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
+        IN_USE.functions.put("held-parent", process -> {});
+        wire.approve(Approval.getDefaultInstance()).send();
+        awaitHold("held-parent", HoldReason.CODE_DIFFERS);
+
+        wire.cancel().send();
+        assertThat(end("of-held")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        IN_USE.functions.put("held-parent", earlier);
+        assertThat(end("held-parent")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(balance("held-parent")).isZero();
     }
 
     @Test

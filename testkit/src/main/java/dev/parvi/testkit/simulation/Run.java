@@ -184,6 +184,7 @@ final class Run implements ClusterHost {
         cluster = next;
         releases.declare(cluster.direct(), false);
         cluster.start();
+        application.surroundings().processOperator().ifPresent(test -> test.accept(cluster.operator()));
     }
 
     void onRecovered() {

@@ -109,8 +109,12 @@ abstract class SerialHost implements TurnHost, LimitsHost, EntityClient {
 
     /** Returns why the process is held, or null. */
     final @Nullable Throwable runTurn(Errand release, String id, ProcessState state) {
+        return runTurn(release, id, state, false);
+    }
+
+    final @Nullable Throwable runTurn(Errand release, String id, ProcessState state, boolean isForced) {
         return Failures.of(TurnRunner.run(
-                new TurnRunner.Start(this, release, Objects.requireNonNull(turns.get(id)), state, false),
+                new TurnRunner.Start(this, release, Objects.requireNonNull(turns.get(id)), state, isForced),
                 Activity.within("")));
     }
 

@@ -1,7 +1,6 @@
 package dev.parvi.testkit.ledger;
 
 import dev.parvi.core.process.StoredCalls;
-import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
@@ -10,6 +9,7 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.UnsettledEffect;
 import dev.parvi.testkit.Simulation;
 import dev.parvi.testkit.errands.ErrandEntity;
+import dev.parvi.testkit.errands.JarEntity;
 import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.ledger.Books.Belief;
 import java.util.ArrayList;
@@ -20,24 +20,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the books and the unsettled effects of each generated run with the ledger, at the end of a seed. */
 final class Audit {
-    private static final String TYPE = "errand/";
+    static final String TYPE = "errand/";
 
     private final Provider provider;
     private final Supplier<Set<String>> lostKeys;
     private final Map<String, ProcessState> states;
+    private final Map<String, Note> jars;
     private final List<EndedRun> runs = new ArrayList<>();
 
     /** By key, the steps that have had an attempt in the history that has survived. */
     private final Map<String, ProcessCall> attempted = new HashMap<>();
 
+    private final Set<String> listedKeys = new HashSet<>();
     private final Set<String> cases = new HashSet<>();
 
-    private record EndedRun(boolean hasFailed, List<Books.Entry> books, Map<String, UnsettledEffect> unsettled) {}
+    /** @param dropped the number of compensations that are listed, which have no key */
+    private record EndedRun(
+            RunHistory history,
+            boolean hasFailed,
+            List<Books.Entry> books,
+            Map<String, UnsettledEffect> unsettled,
+            long dropped) {}
 
     /** What must be true of an effect. */
     private enum Duty {
@@ -54,64 +61,125 @@ final class Audit {
         this.provider = provider;
         this.lostKeys = lostKeys;
         this.states = world.states(ErrandEntity.TYPE);
+        this.jars = world.states(JarEntity.TYPE);
         world.events(ErrandEntity.TYPE).forEach(this::read);
     }
 
     private void read(String id, List<ProcessEvent> events) {
         var state = ProcessState.getDefaultInstance();
+        var history = new RunHistory(id, cases);
         for (var event : events) {
             if (event.getContinued().hasRun()) {
                 require(
                         !state.getCancelRequested(),
                         id + " leaves the effects of the run during which it was cancelled");
-                addRun(id, state, false);
+                addRun(id, history, state, false);
+                history = new RunHistory(id, cases);
             }
-            if (event.hasEnded()) addRun(id, state, event.getEnded().getStatus() != Status.COMPLETED);
-            state = ProcessEvents.apply(state, event);
+            if (event.hasEnded()) addRun(id, history, state, event.getEnded().getStatus() != Status.COMPLETED);
+            var next = ProcessEvents.apply(state, event);
+            history.add(state, next);
+            state = next;
         }
         require(state.getStatus() != Status.RUNNING, id + " has not ended");
-        require(
-                state.getUnsettledList().stream()
-                                .map(UnsettledEffect::getKey)
-                                .distinct()
-                                .count()
-                        == state.getUnsettledTotal(),
-                id + " has a wrong total");
+        require(state.getUnsettledCount() == state.getUnsettledTotal(), id + " has a wrong total");
     }
 
-    private void addRun(String id, ProcessState last, boolean hasFailed) {
+    private void addRun(String id, RunHistory history, ProcessState last, boolean hasFailed) {
         for (var call : last.getCallsList())
             if (call.getKind() == ProcessCall.Kind.STEP
                     && (!call.hasTask() || call.getTask().getBegun() > 0))
                 attempted.put(StoredCalls.keyOf(TYPE + id, last.getName(), call), call);
-        var unsettled = stateOf(id).getUnsettledList().stream()
+        var listed = stateOf(id).getUnsettledList().stream()
                 .filter(effect -> effect.getRun() == last.getRuns() + 1)
-                .collect(Collectors.toMap(UnsettledEffect::getKey, effect -> effect));
-        runs.add(new EndedRun(
-                hasFailed,
-                Books.read((Note) Calls.parse(Note.getDefaultInstance(), last.getCustomStatus())),
-                unsettled));
+                .toList();
+        var unsettled = new HashMap<String, UnsettledEffect>();
+        for (var effect : listed) {
+            unsettled.put(effect.getKey(), effect);
+            // An override may leave several commands for one receiver.
+            require(listedKeys.add(effect.getKey()) || history.isOverridden(), effect.getWhat() + " is listed twice");
+        }
+        var dropped = listed.stream()
+                .filter(effect -> effect.getWhat().contains("compensation"))
+                .count();
+        runs.add(new EndedRun(history, hasFailed, RunHistory.booksOf(last), unsettled, dropped));
     }
 
     /** Throws at the first violation. Returns the names of the cases that the seed has had. */
     Set<String> check() {
         var booked = new HashSet<String>();
         for (var run : runs) {
-            var others = new TreeMap<>(run.unsettled);
-            for (var entry : run.books) {
-                require(booked.add(entry.item()), entry.item() + " is in two runs");
-                check(run, entry, others.remove(keyOf(entry)));
+            for (var entry : run.books) require(booked.add(entry.item()), entry.item() + " is in two runs");
+            if (run.history.isOverridden()) {
+                checkOverridden(run);
+                continue;
             }
+            var others = new TreeMap<>(run.unsettled);
+            for (var entry : run.books)
+                if (jars.containsKey(entry.item()))
+                    require(
+                            stands(entry.item()) == (dutyOf(run, entry) == Duty.STANDS),
+                            "the deposit " + entry + " has a wrong balance");
+                else check(run, entry, others.remove(keyOf(entry)));
             // A node may fail between the record of an attempt and its request.
             others.forEach((key, effect) -> require(
                     mayHaveEffect(key) && !provider.hasSeen(key) && !effect.getSucceeded(),
                     effect.getWhat() + " is listed without reason"));
         }
-        for (var item : provider.charged())
-            require(
-                    booked.contains(item) || !provider.stands(item) || isLost(provider.keyOf(item)),
-                    item + " stands, and is in no run");
+        for (var items : List.of(provider.charged(), jars.keySet(), states.keySet()))
+            for (var item : items) {
+                if (!stands(item) || booked.contains(item) || isLost(keyOf(item))) continue;
+                require(listedKeys.contains(keyOf(item)), item + " stands, and is neither in a run nor listed");
+                cases.add(jars.containsKey(item) ? "left deposit" : "left charge");
+            }
         return cases;
+    }
+
+    /** An override excuses anything that is listed: by its key, or as a compensation that has not run. */
+    private void checkOverridden(EndedRun run) {
+        var owed = new ArrayList<String>();
+        for (var entry : run.books) {
+            var item = entry.item();
+            var isListed = run.unsettled.containsKey(keyOf(item));
+            var needsRefund = run.hasFailed && (entry.hasUndo() || run.history.hasPromisedRefund(item));
+            if (!needsRefund && dutyOf(run, entry) == Duty.STANDS)
+                require(
+                        run.hasFailed || stands(item) || isListed || isRefundExcused(run, item),
+                        entry + " does not stand, and its refund is not listed");
+            else if (stands(item) && !isListed && !isLost(keyOf(item))) {
+                require(needsRefund, entry + " stands after an override, and is not listed");
+                owed.add(item);
+            }
+        }
+        require(owed.size() <= run.dropped, "the refunds of " + owed + " are dropped, and not listed");
+        if (!owed.isEmpty()) cases.add("left compensation");
+    }
+
+    private boolean isRefundExcused(EndedRun run, String item) {
+        var key = provider.refundKeyOf(item).orElseThrow();
+        return run.unsettled.containsKey(key)
+                || run.unsettled.containsKey(TYPE + GeneratedRun.REFUND + item)
+                || isLost(key);
+    }
+
+    /** Returns whether a charge, deposit or child has happened, and is not refunded. */
+    private boolean stands(String item) {
+        var jar = jars.get(item);
+        if (!item.startsWith(GeneratedRun.ROOT + "-")) return provider.stands(item);
+        if (jar != null) {
+            require(
+                    jar.getAmount() <= (jar.getText().equals("refund") ? 2 : 1) * Charges.DEPOSIT,
+                    item + " has got a command twice");
+            return jar.getAmount() == Charges.DEPOSIT;
+        }
+        return provider.stands(item)
+                || stateOf(item).getStatus() == Status.COMPLETED
+                        && provider.refundKeyOf(item).isEmpty();
+    }
+
+    private String keyOf(String item) {
+        if (jars.containsKey(item)) return "jar/" + item;
+        return states.containsKey(item) ? TYPE + item : provider.keyOf(item);
     }
 
     private void check(EndedRun run, Books.Entry entry, @Nullable UnsettledEffect listed) {

@@ -8,15 +8,20 @@ import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.Task;
+import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.ledger.Books.Belief;
 import dev.parvi.testkit.ledger.Provider.Card;
+import dev.parvi.testkit.ledger.Release.Edit;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Makes the charges of a generated run, with each form of {@code step} and {@code startStep}, and handles their failures. */
-record Charges(ProcessContext process, Provider provider, Books books) {
+record Charges(ProcessContext process, Provider provider, Books books, Release release) {
     /** The name of the steps that take time, so that a cancellation can interrupt them. */
     static final String SLOW = "slow charge";
+
+    /** A jar with the name of an item gets this amount for its deposit, and once more for its refund. */
+    static final int DEPOSIT = 5;
 
     private static final Limit LIMIT = Limit.named("provider").atOnce(1);
     private static final List<Card> ANSWERING = List.of(
@@ -25,14 +30,46 @@ record Charges(ProcessContext process, Provider provider, Books books) {
     /** Charges with a name and input that occur once. */
     void once(String item, RandomGenerator random) {
         var hasUndo = random.nextBoolean();
-        books.openCharge(item, hasUndo);
+        var lacksUndo = hasUndo && release.has(Edit.REMOVED_COMPENSATION, item);
+        books.openCharge(item, hasUndo && !lacksUndo);
         take(item, random, () -> {
-            if (hasUndo) withUndo(item, random);
+            if (lacksUndo) withRemovedUndo(item, random);
+            else if (hasUndo) withUndo(item, random);
             else withoutUndo(item, random);
         });
         if (hasUndo || books.entry(item).belief() != Belief.TAKEN || random.nextBoolean()) return;
-        process.onFailure(() -> refund(item));
+        compensate(item, () -> refund(item));
+    }
+
+    /** Pays with a command instead of a step. */
+    void deposit(String item) {
+        var jars = JarClient.blocking(process);
+        books.openCharge(item, false);
+        jars.add(item, note("deposit", DEPOSIT));
+        books.set(item, Belief.TAKEN);
+        compensate(item, () -> jars.add(item, note("refund", DEPOSIT)));
+    }
+
+    private void compensate(String item, Runnable refund) {
+        if (release.has(Edit.LATER_COMPENSATION, item)) process.step("check", item, key -> {});
+        if (release.has(Edit.REMOVED_COMPENSATION, item)) return;
+        process.onFailure(() -> {
+            release.failIf(Edit.BUG_IN_COMPENSATION, item);
+            refund.run();
+        });
         books.addUndo(item);
+    }
+
+    private void withRemovedUndo(String item, RandomGenerator random) {
+        var name = name(random);
+        var answering = answering(item, random);
+        var any = any(item, random);
+        switch (random.nextInt(6)) {
+            case 0 -> process.step(name, item, answering::run);
+            case 1 -> process.step(name, item, String.class, answering);
+            case 2, 3 -> process.step(name, item, retry(random), any::run);
+            default -> process.step(name, item, String.class, retry(random), any);
+        }
     }
 
     private void withUndo(String item, RandomGenerator random) {
@@ -77,6 +114,7 @@ record Charges(ProcessContext process, Provider provider, Books books) {
 
     Task<?> start(String item, RandomGenerator random) {
         var form = random.nextInt(4);
+        if (form < 2 && release.has(Edit.REMOVED_COMPENSATION, item)) form += 2;
         var name = name(random);
         var code = any(item, random);
         books.openCharge(item, form < 2);
@@ -137,6 +175,7 @@ record Charges(ProcessContext process, Provider provider, Books books) {
     /** Returns code that may be retried for ever. */
     private ProcessContext.Step<String> answering(String item, RandomGenerator random) {
         var card = ANSWERING.get(random.nextInt(ANSWERING.size()));
+
         return key -> {
             if (card == Card.FLAKY && process.lastProgress().isEmpty()) process.recordProgress("asked");
             return provider.charge(key, item, card);

@@ -13,6 +13,7 @@ import dev.parvi.testkit.errands.ErrandClient;
 import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.ledger.Books.Belief;
+import dev.parvi.testkit.ledger.Release.Edit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,6 +36,7 @@ final class GeneratedRun {
 
     private final Note request;
     private final ProcessContext process;
+    private final Release release;
     private final Books books;
     private final Charges charges;
     private final long depth;
@@ -46,11 +48,12 @@ final class GeneratedRun {
 
     private record Started(String item, Task<?> task) {}
 
-    GeneratedRun(Note request, ProcessContext process, Provider provider) {
+    GeneratedRun(Note request, ProcessContext process, Provider provider, Release release) {
+        this.release = release;
         this.request = request;
         this.process = process;
         this.books = new Books(process);
-        this.charges = new Charges(process, provider, books);
+        this.charges = new Charges(process, provider, books, release);
         this.depth = process.id().chars().filter(letter -> letter == '-').count();
     }
 
@@ -64,8 +67,10 @@ final class GeneratedRun {
             return request;
         }
         var random = new SplittableRandom(Long.parseLong(request.getText()) + request.getAmount());
-        for (var left = depth == 0 ? random.nextInt(1, 4) : 1; left > 0; left--) statement(random.split());
-        if (random.nextInt(10) == 0) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the function fails");
+        for (var left = depth == 0 ? random.nextInt(1, 4) : 1; left > 0; left--) editedStatement(random.split());
+        if (release.mayChange()) await(random.split());
+        if (random.nextInt(release.mayChange() ? 3 : 10) == 0)
+            throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the function fails");
         for (var each : tasks)
             if (!awaited.contains(each))
                 books.set(
@@ -76,14 +81,25 @@ final class GeneratedRun {
                 : process.continueWith(note(request.getText(), request.getAmount() - 1));
     }
 
+    private void editedStatement(SplittableRandom random) {
+        var place = release.mayChange() ? Integer.toString(random.nextInt()) : "";
+        release.failIf(Edit.BUG, place);
+        if (release.has(Edit.ADDED_STATEMENT, place)) statement(new SplittableRandom(place.hashCode()));
+        if (!release.has(Edit.REMOVED_STATEMENT, place)) statement(random);
+    }
+
     private void statement(SplittableRandom random) {
         if (!tasks.isEmpty() && random.nextInt(3) == 0) {
             useTasks(random);
             return;
         }
         switch (random.nextInt(depth < 2 ? 14 : 8)) {
-            case 0, 1, 2, 3 -> charges.once(nextItem(), random);
-            case 4, 5 -> charges.repeated(nextItem(), random);
+            case 0, 1, 2, 3 -> charges.once(nextItem(random), random);
+            case 4, 5 -> {
+                // An edit would give the key of a repeated step to another item.
+                if (release.mayChange()) charges.deposit(nextItem(random));
+                else charges.repeated(nextItem(random), random);
+            }
             case 6 -> await(random);
             case 7 -> callEntities(random);
             case 8 -> runChild(random);
@@ -94,18 +110,21 @@ final class GeneratedRun {
         }
     }
 
-    private String nextItem() {
+    /** An item keeps its name in a release that adds or removes other statements. */
+    private String nextItem(RandomGenerator random) {
         items++;
-        return process.id() + "-" + request.getAmount() + "." + items;
+        var item = process.id() + "-" + request.getAmount() + "."
+                + (release.mayChange() ? Integer.toHexString(random.nextInt()) : items);
+        return release.has(Edit.OTHER_INPUT, item) ? item + "x" : item;
     }
 
     private void start(RandomGenerator random) {
-        var item = nextItem();
+        var item = nextItem(random);
         tasks.add(new Started(item, random.nextInt(3) == 0 ? startChild(item, random) : charges.start(item, random)));
     }
 
     private void runChild(RandomGenerator random) {
-        var id = nextItem();
+        var id = nextItem(random);
         books.openChild(id, false);
         charges.take(id, random, () -> ErrandClient.blocking(process).run(id, request(random, 0)));
     }
@@ -113,13 +132,14 @@ final class GeneratedRun {
     private Task<Note> startChild(String id, RandomGenerator random) {
         var own = request(random, random.nextInt(8) == 0 ? 1 : 0);
         Supplier<CompletableFuture<Note>> run = () -> ErrandClient.of(process).run(id, own);
-        var hasUndo = random.nextInt(3) > 0;
+        var hasUndo = random.nextInt(3) > 0 && !release.has(Edit.REMOVED_COMPENSATION, id);
         var form = random.nextInt(5);
         books.openChild(id, hasUndo);
         return hasUndo ? process.startChild(run, result -> undoChild(id, form)) : process.startChild(run);
     }
 
     private void undoChild(String id, int form) {
+        release.failIf(Edit.BUG_IN_COMPENSATION, id);
         switch (form) {
             case 0 -> ErrandClient.blocking(process).run(REFUND + id, note(id, 0));
             case 1 -> process.startChild(() -> ErrandClient.of(process).run(REFUND + id, note(id, 0)));

@@ -44,23 +44,40 @@ public final class Market {
                             "lost step"))
             .toList();
 
+    /** The cases that enough seeds with operators must have. */
+    public static final List<String> OPERATED_CASES = List.of(
+            "RETRIED run",
+            "FORCED run",
+            "ABANDONED run",
+            "cancelled while held",
+            "left charge",
+            "left deposit",
+            "left compensation");
+
     /** The share of the seeds that run {@link Sales} instead of a generated function. */
     private final int salesPercent;
 
+    private final boolean hasOperators;
     private final Set<Method> called = ConcurrentHashMap.newKeySet();
     private final Set<String> cases = new TreeSet<>();
     private @Nullable Seed seed;
 
-    private Market(int salesPercent) {
+    private Market(int salesPercent, boolean hasOperators) {
+        this.hasOperators = hasOperators;
         this.salesPercent = salesPercent;
     }
 
     public static Market mixed() {
-        return new Market(15);
+        return new Market(15, false);
     }
 
     public static Market ofSales() {
-        return new Market(100);
+        return new Market(100, false);
+    }
+
+    /** Returns a market whose code changes, and whose operators act on held processes. */
+    public static Market operated() {
+        return new Market(0, true);
     }
 
     /** Returns a simulation whose surroundings must still be passed to {@link #observe}. */
@@ -75,6 +92,9 @@ public final class Market {
 
     public void observe(Surroundings surroundings) {
         surroundings.observe(loop -> seed = new Seed(loop), stores -> seed().onRestore(stores));
+        if (hasOperators)
+            surroundings.operateProcesses(
+                    console -> Objects.requireNonNull(seed().operations).use(console));
     }
 
     /** Returns the methods that generated functions have called on their context. */
@@ -108,6 +128,7 @@ public final class Market {
         private final EventLoop loop;
         private final Provider provider;
         private final @Nullable Sales sales;
+        private final @Nullable Operations operations;
         private final int cancelPercent;
         private Supplier<Set<String>> lostKeys = Set::of;
 
@@ -121,12 +142,18 @@ public final class Market {
             this.cancelPercent = loop.oneOf(0, 5, 20);
             this.provider = new Provider(loop, this::maybeCancel);
             this.sales = loop.chance(salesPercent) ? new Sales(provider, loop.random()) : null;
+            this.operations = hasOperators ? new Operations(loop, provider) : null;
         }
 
         Note run(Note request, ProcessContext process) {
             return sales != null
                     ? sales.run(request, process)
-                    : new GeneratedRun(request, recording(process), provider).run();
+                    : new GeneratedRun(
+                                    request,
+                                    recording(process),
+                                    provider,
+                                    operations == null ? Release.ONLY : operations.releaseOfReplay())
+                            .run();
         }
 
         void setUp(EntityClient client) {

@@ -24,6 +24,7 @@ final class Provider {
     private final Set<String> closed = new HashSet<>();
     private final Map<String, String> refundKeys = new HashMap<>();
     private final Set<String> askedSinceRestore = new HashSet<>();
+    private boolean refusesRefunds;
 
     /** How the requests for a charge end. */
     enum Card {
@@ -82,6 +83,7 @@ final class Provider {
     /** Takes an item back, and declines it from now on. */
     void refund(String key, String item) throws IOException {
         receive(key, "the refund of " + item);
+        if (refusesRefunds && !refundKeys.containsKey(item)) throw new StepFailed("the refund is refused");
         closed.add(item);
         refundKeys.put(item, key);
         if (loop.chance(15)) throw new IOException("no answer");
@@ -97,6 +99,10 @@ final class Provider {
         if (!keys.computeIfAbsent(item, first -> key).equals(key)) loop.fail(item + " has two keys");
         if (!items.computeIfAbsent(key, first -> item).equals(item))
             loop.fail(item + " has the same key as " + items.get(key));
+    }
+
+    void setRefusesRefunds(boolean refuses) {
+        refusesRefunds = refuses;
     }
 
     void onRestore() {

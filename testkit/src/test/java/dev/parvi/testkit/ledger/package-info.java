@@ -3,6 +3,8 @@
  * successors, or {@code Sales}. A generated function writes what it believes about each effect into its {@code Books}, and the {@code Audit} compares
  * these beliefs and the unsettled effects with the ledger of the {@code Provider}.
  *
+ * <p>With {@code Operations}, each replay gets a {@code Release} of the function, and operators cancel, retry, force and abandon held processes.
+ *
  * <p>An <em>item</em> names one thing that is paid at most once: a charge, or a child process by its id.
  */
 @NullMarked

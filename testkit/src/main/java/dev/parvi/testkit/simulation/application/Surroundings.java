@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -47,6 +48,7 @@ public final class Surroundings {
     private BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
     private BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities = ProcessEntity::ownedBy;
     private Consumer<EventLoop> onSeed = loop -> {};
+    private Optional<Consumer<ProcessConsole>> processOperator = Optional.empty();
     private Consumer<LostCommands.Pair> onCopy = stores -> {};
 
     public void addProvider(KeyedCalls provider) {
@@ -114,6 +116,11 @@ public final class Surroundings {
     public void observe(Consumer<EventLoop> seeds, Consumer<LostCommands.Pair> copies) {
         onSeed = seeds;
         onCopy = copies;
+    }
+
+    /** Leaves held processes to a test. It gets the console of each cluster. */
+    public void operateProcesses(Consumer<ProcessConsole> operator) {
+        processOperator = Optional.of(operator);
     }
 
     /** Adds a last step to each restore of a backup. */
@@ -188,6 +195,10 @@ public final class Surroundings {
 
     public BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities() {
         return ownedEntities;
+    }
+
+    public Optional<Consumer<ProcessConsole>> processOperator() {
+        return processOperator;
     }
 
     public Consumer<EventLoop> onSeed() {

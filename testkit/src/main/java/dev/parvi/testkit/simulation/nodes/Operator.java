@@ -1,24 +1,37 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.schema.ProcessService;
+import dev.parvi.testkit.simulation.application.ProcessConsole;
 import dev.parvi.testkit.simulation.checks.Delivered;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import dev.parvi.testkit.simulation.loop.Network;
 import dev.parvi.testkit.simulation.store.Disk;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the manual asks of an operator, after a while and through the same unreliable network. Checks that nothing else needs one. */
-public final class Operator {
+public final class Operator implements ProcessConsole {
     private final ClusterHost run;
     private final Cluster cluster;
     private final EventLoop loop;
@@ -29,6 +42,7 @@ public final class Operator {
     /** For each consumer that must wait for a reset, the entities whose events it must not receive until then. */
     private final Map<String, Predicate<String>> barred = new HashMap<>();
 
+    private final Set<Delivered> forced = new HashSet<>();
     private int requests;
     private boolean mayStop;
 
@@ -126,13 +140,54 @@ public final class Operator {
     }
 
     private void resolve(Delivered event, String failure) {
+        var isProcess = ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity()));
+        if (isProcess && run.application().surroundings().processOperator().isPresent()) return;
         if (!cluster.mayDiffer()) loop.fail(event + " is held although the code has not changed: " + failure);
-        var resolution = loop.chance(75) || ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity()))
-                ? Positions.Resolution.FORCE
-                : Positions.Resolution.SKIP;
+        var resolution = loop.chance(75) || isProcess ? Positions.Resolution.FORCE : Positions.Resolution.SKIP;
         loop.trace(() -> "the operator resolves " + event + " with " + resolution);
         cluster.checks().onResolved(event, resolution);
-        resolve(event, resolution);
+        // Forced code begins no effect after a cancellation, so it may never get to its compensations.
+        if (isProcess && !forced.add(event) && isCancelled(event.entity())) send(Action.ABANDON, event.entity());
+        else resolve(event, resolution);
+    }
+
+    private boolean isCancelled(String process) {
+        return disk.history(process).stream()
+                .anyMatch(entry -> StoredCalls.eventIn(entry).hasCancelRequested());
+    }
+
+    @Override
+    public List<String> heldProcesses() {
+        return cluster.running().stream()
+                .flatMap(worker -> disk.position(worker.name(), worker.number()).getHeldList().stream()
+                        .filter(held -> held.getAttempts() > 0)
+                        .map(HeldEntity::getEntity)
+                        .filter(entity -> ProcessWorker.isNameOf(worker.name(), Disk.typeOf(entity))))
+                .toList();
+    }
+
+    @Override
+    public void send(Action action, String process) {
+        loop.trace(() -> "the operator sends " + action + " for " + process);
+        var resolution = action == Action.FORCE ? Positions.Resolution.FORCE : Positions.Resolution.RETRY;
+        Supplier<CompletableFuture<Boolean>> resolve = () ->
+                insist(() -> positions.resolve(ProcessWorker.nameOf(Disk.typeOf(process)), process, 0, resolution));
+        var unused =
+                switch (action) {
+                    case CANCEL -> ask(process, ProcessService.CANCEL).thenCompose(answer -> resolve.get());
+                    case ABANDON -> ask(process, ".Abandon").thenCompose(answer -> resolve.get());
+                    case RETRY, FORCE -> resolve.get().thenCompose(done -> ask(process, ".Retry"));
+                };
+    }
+
+    private CompletableFuture<CommandOutcome> ask(String process, String rpc) {
+        var name = EntityName.parse(process);
+        var type = run.application().entity(name.type()).type();
+        var command = Calls.own(
+                type, name.id(), rpc, Objects.requireNonNull(type.method(rpc)).request());
+        return cluster.send(
+                console,
+                command.withDeadline(Instant.ofEpochMilli(console.millis()).plus(RetryPolicy.ATTEMPT_MAX)));
     }
 
     private void resolve(Delivered event, Positions.Resolution resolution) {

@@ -1,0 +1,148 @@
+package dev.parvi.core.process;
+
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCallOrBuilder;
+import dev.parvi.protobuf.ProcessFailure;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compensations that a replay has registered, and where between the calls of the function it has done so. Not thread-safe.
+ *
+ * <p>A compensation has no name, so the journal has only their number at each call. After an operator has overridden a difference, a recorded
+ * compensation counts as kept if the code registers one directly after the call that preceded it, or directly before the call that followed it.
+ */
+final class Compensations {
+    private final Deque<Runnable> remaining = new ArrayDeque<>();
+
+    /** By place, the calls that the function has made. Empty unless the run is overridden. */
+    private final Map<Integer, Made> made = new HashMap<>();
+
+    private final boolean isOverridden;
+    private final Position start = new Position(0, 0, 0, 0);
+    private Position last = start;
+    private int atLastCall;
+    private int total;
+
+    /** Counts only {@code onFailure}. An undo belongs to its call, and replaces no other compensation. */
+    private int explicit;
+
+    /** The numbers at one call, or at all calls of a group. */
+    static final class Position {
+        final int total;
+        final int sinceLastCall;
+        private final int explicit;
+        private final int explicitBefore;
+        private int explicitAfter;
+
+        private Position(int total, int sinceLastCall, int explicit, int explicitBefore) {
+            this.total = total;
+            this.sinceLastCall = sinceLastCall;
+            this.explicit = explicit;
+            this.explicitBefore = explicitBefore;
+        }
+    }
+
+    private record Made(Position position, int total, boolean hasUndo) {}
+
+    /**
+     * The recorded compensations that the code has not registered.
+     *
+     * @param undos the places of the calls that have lost their undo
+     * @param others a description of each other compensation
+     */
+    record Dropped(List<Integer> undos, List<String> others) {}
+
+    Compensations(boolean isOverridden) {
+        this.isOverridden = isOverridden;
+    }
+
+    /** Counts the undo of a call, which is registered right after its record. */
+    static void countUndo(ProcessCall.Builder call) {
+        call.setWithUndo(true).setCompensations(call.getCompensations() + 1).setRegistered(call.getRegistered() + 1);
+    }
+
+    void add(Runnable compensation) {
+        addUndo(compensation);
+        explicit++;
+    }
+
+    void addUndo(Runnable undo) {
+        remaining.push(undo);
+        total++;
+    }
+
+    int total() {
+        return total;
+    }
+
+    boolean hasNext() {
+        return !remaining.isEmpty();
+    }
+
+    /** Returns the compensations in reverse order, and then null. */
+    @Nullable
+    Runnable next() {
+        return remaining.poll();
+    }
+
+    Position position() {
+        return new Position(total, total - atLastCall, explicit, explicit - last.explicit);
+    }
+
+    /** Notes that the function has repeated or added a call. */
+    void onCall(int place, ProcessCallOrBuilder asked, Position position) {
+        moveTo(position);
+        atLastCall = asked.getCompensations();
+        if (isOverridden) made.put(place, new Made(position, atLastCall, asked.getWithUndo()));
+    }
+
+    private void moveTo(Position next) {
+        if (!next.equals(last)) last.explicitAfter = next.explicitBefore;
+        last = next;
+    }
+
+    /** Compares the journal with a function that has failed. */
+    Dropped dropped(List<ProcessCall> calls, ProcessFailure failure) {
+        var dropped = new Dropped(new ArrayList<>(), new ArrayList<>());
+        if (!isOverridden) return dropped;
+        moveTo(position());
+        var shortfall = Math.max(failure.getCompensations(), failure.getPromised()) - total;
+        ProcessCall previous = null;
+        for (var call : calls) {
+            if (call.getCompensates() || call.getKind() == ProcessCall.Kind.MARKER) continue;
+            var now = made.get(call.getPlace());
+            var promised = Math.max(call.getCompensations(), call.getPromised());
+            shortfall = Math.max(shortfall, promised - (now == null ? total : now.total));
+            if (call.getWithUndo() && (now == null || !now.hasUndo)) dropped.undos.add(call.getPlace());
+            for (var n = lackingBetween(previous, call); n > 0; n--)
+                dropped.others.add("a dropped compensation between "
+                        + (previous == null ? "the start" : Calls.describe(previous)) + " and " + Calls.describe(call));
+            previous = call;
+        }
+        // Only the totals show a compensation after the last call, one that a release has added later, and any in data
+        // of release 5.
+        while (dropped.undos.size() + dropped.others.size() < shortfall) dropped.others.add("a dropped compensation");
+        return dropped;
+    }
+
+    private int lackingBetween(@Nullable ProcessCall previous, ProcessCall call) {
+        var isInSameGroup = previous != null
+                && !previous.getOrdered()
+                && !call.getOrdered()
+                && previous.getCompensations() == call.getCompensations();
+        if (isInSameGroup) return 0;
+        var earlier = previous == null ? new Made(start, 0, false) : made.get(previous.getPlace());
+        var now = made.get(call.getPlace());
+        var kept = Math.max(
+                earlier == null ? 0 : earlier.position.explicitAfter, now == null ? 0 : now.position.explicitBefore);
+        var hasUndo = call.getWithUndo() || now != null && now.hasUndo;
+        return call.getRegistered() - (hasUndo ? 1 : 0) - kept;
+    }
+}
