@@ -37,13 +37,10 @@ final class ClusterRisks {
         var risks = new ArrayList<Risk>();
         var nodes = new TreeMap<String, NodeRisks>();
         var unchecked = new TreeSet<>(answers.getSilentList());
-        for (var node : answers.getNodesList())
-            if (node.hasRisks()) nodes.put(node.getNode().getAddress(), node.getRisks());
-            else unchecked.add(node.getNode().getAddress());
+        for (var node : answers.getNodesList()) nodes.put(node.getNode().getAddress(), node.getRisks());
         if (!unchecked.isEmpty())
             risks.add(RiskKind.UNCHECKED.found(
-                    names(unchecked) + " did not answer, or has an earlier release",
-                    "Ask again when all nodes run this one."));
+                    names(unchecked) + " did not answer", "Ask again when all nodes are ready."));
         risks.addAll(merged(nodes));
         risks.addAll(size(nodes.size() + unchecked.size(), expected));
         if (nodes.size() < 2) return risks;

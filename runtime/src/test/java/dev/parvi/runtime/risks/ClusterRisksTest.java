@@ -25,9 +25,8 @@ final class ClusterRisksTest {
     }
 
     @Test
-    void a_silent_node_and_one_of_an_earlier_release_are_unchecked() {
-        var answers = Top.newBuilder().addSilent("pekko://parvi@a:1");
-        answers.addNodesBuilder().getNodeBuilder().setAddress("pekko://parvi@b:1");
+    void silent_nodes_are_unchecked() {
+        var answers = Top.newBuilder().addSilent("pekko://parvi@a:1").addSilent("pekko://parvi@b:1");
 
         assertThat(ClusterRisks.of(answers.build(), 0, 0, 3).get(0).getWhat()).startsWith("a:1, b:1 did not answer");
     }
