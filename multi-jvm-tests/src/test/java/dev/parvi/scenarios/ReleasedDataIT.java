@@ -49,7 +49,8 @@ class ReleasedDataIT {
     /** For each release with wires, a time shortly before its first wire started. */
     private static final Map<String, Instant> WIRES_STARTED = Map.of(
             "f717678", Instant.parse("2026-12-30T22:00:00Z"),
-            "d641824", Instant.parse("2027-01-01T04:00:00Z"));
+            "d641824", Instant.parse("2027-01-01T04:00:00Z"),
+            "4f99889", Instant.parse("2027-01-02T20:00:00Z"));
 
     /** How long {@code wire/waiting} waits for its approval. */
     private static final Duration WIRE_WAITS = Duration.ofDays(1);
@@ -216,7 +217,7 @@ class ReleasedDataIT {
         }
     }
 
-    /** The long test opens the others: d641824 has the tables of these two releases, and SQLite covers their kinds of records. */
+    /** The long test opens the others: release 5 has the tables of releases 3 and 4, and SQLite covers their kinds of records. */
     static Stream<Path> archivesOfEachChange() throws IOException {
         return archives().stream()
                 .filter(archive -> storeOf(archive) == TestStore.SQLITE
