@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.scenarios.TradeCluster.Age;
 import dev.parvi.scenarios.TradeCluster.Node;
@@ -36,14 +37,15 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Updates nodes while processes are under way: one after the other from the last release, and with a stop from {@code f717678}, which has no journal.
- * Each {@link Trade} has accounts of its own, so the
- * balances show each command that was repeated or left out. The provider shows the keys and random numbers.
+ * Updates nodes while processes are under way: one after the other from the last release, and with a stop from releases 5 and 4. Release 4 has no
+ * journal. Each {@link Trade} has accounts of its own, so the balances show each command that was repeated or left out. The provider shows the keys
+ * and random numbers.
  */
 @Tag("long")
 class EarlierProcessesScenario {
     private static final String LAST_RELEASE = "parvi.earlier-release";
-    private static final String WITHOUT_JOURNAL = "parvi.release-f717678";
+    private static final String RELEASE_5 = "parvi.release-d641824";
+    private static final String RELEASE_4 = "parvi.release-f717678";
 
     private static final int CLIENTS = 8;
     private static final int TRADES_BETWEEN_FAULTS = 12;
@@ -135,11 +137,8 @@ class EarlierProcessesScenario {
         }
         for (var n = 0; n < trades.get(); n++) awaitStatus("t" + n, Fate.of(n).status);
         api.awaitIdleConsumers();
-        for (var n = 0; n < trades.get(); n++) {
-            requireEnd("t" + n, Fate.of(n).status);
-            // The last release returns to them beside a node that lacks one of its roles.
-            assertThat(hasEarlierKeys("t" + n)).as("t%d has earlier keys", n).isFalse();
-        }
+        for (var n = 0; n < trades.get(); n++) requireEnd("t" + n, Fate.of(n).status);
+        requireCountedInputs();
         var shared = provider.attempts.keySet().stream()
                 .filter(this::hasRunOnBothReleases)
                 .count();
@@ -150,7 +149,29 @@ class EarlierProcessesScenario {
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void later_runs_keep_their_keys_through_an_update_and_a_rollback() throws Exception {
-        var old = startOld(LAST_RELEASE, TestStore.SQLITE);
+        var old = updateAndRollBackInCharges(LAST_RELEASE);
+        awaitApproval("new");
+        old.terminate();
+
+        requireOneKeyForEachRunAfterUpdate();
+        assertThat(hasRunOnBothReleases("new/3/charge")).isTrue();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
+    void release_5_continues_only_its_own_later_runs_after_a_rollback() throws Exception {
+        var old = updateAndRollBackInCharges(RELEASE_5);
+        assertThat(TestNode.send("POST", old.url() + "/trade/new/approve", "{}").statusCode())
+                .isEqualTo(500);
+        old.terminate();
+
+        requireOneKeyForEachRunAfterUpdate();
+        assertThat(provider.attemptsOf("new/3/charge")).hasSizeGreaterThan(1).allMatch(attempt -> isOn(NEW, attempt));
+    }
+
+    /** Each release starts a trade with four runs, and is killed in a charge. Returns the node after the rollback. */
+    private Node updateAndRollBackInCharges(String release) throws IOException {
+        var old = startOld(release, TestStore.SQLITE);
         startAndAwaitApproval("old", "{\"runs\":4}");
         killInNextCharge(old, "old");
         var updated = cluster.start(NEW).awaitReady();
@@ -160,10 +181,10 @@ class EarlierProcessesScenario {
 
         old = cluster.start(OLD).awaitReady();
         awaitApproval("old");
-        assertThat(TestNode.send("POST", old.url() + "/trade/new/approve", "{}").statusCode())
-                .isEqualTo(500);
-        old.terminate();
+        return old;
+    }
 
+    private void requireOneKeyForEachRunAfterUpdate() throws IOException {
         cluster.start(NEW).awaitReady();
         for (var id : List.of("old", "old", "new", "new", "new")) api.post("/trade/" + id + "/approve", "{}");
         for (var id : List.of("old", "new")) {
@@ -173,7 +194,6 @@ class EarlierProcessesScenario {
                     .doesNotHaveDuplicates();
         }
         assertThat(List.of("old/3/charge", "old/2/charge")).allMatch(this::hasRunOnBothReleases);
-        assertThat(provider.attemptsOf("new/3/charge")).hasSizeGreaterThan(1).allMatch(attempt -> isOn(NEW, attempt));
     }
 
     private void killInNextCharge(Node node, String... ids) {
@@ -185,9 +205,9 @@ class EarlierProcessesScenario {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
+    @EnabledIfSystemProperty(named = RELEASE_4, matches = ".+")
     void held_and_interrupted_processes_end_after_the_update() throws Exception {
-        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
+        var old = startOld(RELEASE_4, TestStore.SQLITE);
         for (var id : List.of("bug-retried", "bug-abandoned")) {
             Files.createFile(folder.resolve(id));
             start(id, "{}");
@@ -229,9 +249,9 @@ class EarlierProcessesScenario {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
-    void the_earlier_release_runs_no_process_with_a_journal_and_the_next_update_ends_it() throws Exception {
-        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
+    @EnabledIfSystemProperty(named = RELEASE_4, matches = ".+")
+    void release_4_runs_no_process_with_a_journal_and_the_next_update_ends_it() throws Exception {
+        var old = startOld(RELEASE_4, TestStore.SQLITE);
         startAndAwaitApproval("changed", "{\"waitsFirst\":true,\"waits\":true}");
         old.terminate();
 
@@ -250,7 +270,7 @@ class EarlierProcessesScenario {
                             .statusCode())
                     .as(id)
                     .isEqualTo(500);
-        // Before its first call, a process has only kinds of events that the earlier release knows.
+        // Before its first call, a process has only kinds of events that release 4 knows.
         api.post("/trade/approved/approve", "{}");
         api.post("/trade/cancelled/cancel", "{}");
         awaitHeld(List.of("approved", "cancelled"));
@@ -268,9 +288,19 @@ class EarlierProcessesScenario {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
-    void nodes_with_and_without_a_journal_refuse_each_other() throws Exception {
-        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
+    @EnabledIfSystemProperty(named = RELEASE_4, matches = ".+")
+    void a_cluster_with_release_4_is_refused_in_both_orders() throws Exception {
+        requireRefusalInBothOrders(RELEASE_4);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
+    void a_cluster_with_release_5_is_refused_in_both_orders() throws Exception {
+        requireRefusalInBothOrders(RELEASE_5);
+    }
+
+    private void requireRefusalInBothOrders(String release) throws IOException {
+        var old = startOld(release, TestStore.SQLITE);
         startAndAwaitApproval("before", WAITS);
         var tooNew = cluster.start(NEW);
         requireRefusal(tooNew, 4, tooNew);
@@ -289,7 +319,9 @@ class EarlierProcessesScenario {
     private void requireRefusal(Node refused, int exitCode, Node reporter) {
         eventually().until(() -> !refused.process().isAlive());
         assertThat(refused.process().exitValue()).isEqualTo(exitCode);
-        assertThat(folder.resolve(reporter.name() + ".log")).content().contains("is older than release 5 (d641824)");
+        assertThat(folder.resolve(reporter.name() + ".log"))
+                .content()
+                .contains("runs release 5 of Parvi or an older one");
     }
 
     private Node startOld(String release, TestStore kind) throws IOException {
@@ -443,11 +475,22 @@ class EarlierProcessesScenario {
         return attempts.get(0);
     }
 
-    private boolean hasEarlierKeys(String id) {
-        return onlyCall(id + "/1/charge").key().startsWith("trade/");
+    /** Beside a node that lacks one of their roles, nodes of release 6 would start processes with the keys of release 5. */
+    private void requireCountedInputs() {
+        try (var store = site.open()) {
+            for (var n = 0; n < trades.get(); n++) {
+                var start = new StoreAdapter(store)
+                        .read("trade/t" + n, 1, 1, 1)
+                        .join()
+                        .get(0);
+                assertThat(StoredCalls.eventIn(start).getStarted().getCountsInputs())
+                        .as("t%d counts inputs", n)
+                        .isTrue();
+            }
+        }
     }
 
-    /** Uses the formulas of {@code f717678}. The trades that have run only on its nodes confirm them. */
+    /** Uses the formulas of release 4. The trades that have run only on its nodes confirm them. */
     private void requireEarlierKeysAndNumbers(String id) {
         var started = Instant.parse(api.get("/trade/" + id).path("startedAt").asText());
         var random = new Random(31 * started.toEpochMilli() + ("trade/" + id).hashCode() * 0x9E3779B97F4A7C15L);

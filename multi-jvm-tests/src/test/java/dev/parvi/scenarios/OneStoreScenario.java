@@ -4,6 +4,7 @@ import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.parvi.sharding.ReleaseNumbers;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NullMarked
 final class OneStoreScenario {
     private static final String LAST_RELEASE = "parvi.earlier-release";
+    private static final String RELEASE_5 = "parvi.release-d641824";
     private static final String IMPATIENT = "parvi.node.formation.give-up-after=15s";
     private static final String REFUSAL = "does not join the cluster of";
     private static final int NOT_JOINED = 4;
@@ -154,7 +156,7 @@ final class OneStoreScenario {
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {
         var own = stores.create("own");
-        var members = List.of(start(lastRelease(), B, own), start(lastRelease(), C, own));
+        var members = List.of(start(release(LAST_RELEASE), B, own), start(release(LAST_RELEASE), C, own));
         members.forEach(Node::awaitReady);
         deposit(members.get(0));
 
@@ -164,15 +166,19 @@ final class OneStoreScenario {
         deposit(start(A, own).awaitReady());
     }
 
-    /** No shard of the accounts is allocated before the foreign node has joined, so it would get its share. */
+    /**
+     * The foreign node is of release 5, which joins any cluster, and announces the current release. No shard of the accounts is allocated before it
+     * has joined, so it would get its share.
+     */
     @Tag("long")
     @Test
-    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
-    void a_node_of_the_last_release_on_a_clone_gets_no_work_and_is_removed() throws Exception {
+    @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
+    void a_node_that_has_joined_with_a_clone_gets_no_work_and_is_removed() throws Exception {
         var own = stores.create("own");
         var member =
                 start(B, own, "parvi.node.formation.required-contact-points=1").awaitReady();
-        var foreign = start(lastRelease(), A, stores.cloneOf("own"));
+        var foreign =
+                start(release(RELEASE_5), A, stores.cloneOf("own"), "pekko.cluster.roles=" + ReleaseNumbers.roles());
         eventually().until(() -> member.logged().contains(foreign.place.address() + " has joined"));
 
         var answer = TestNode.send(
@@ -187,7 +193,7 @@ final class OneStoreScenario {
 
         foreign.awaitExit(REMOVED);
         assertThat(member.logged()).containsSubsequence(foreign.place.address() + " has not proved", "own.db");
-        deposit(start(lastRelease(), A, own).awaitReady());
+        deposit(start(A, own).awaitReady());
     }
 
     /** Ends the foreign node, and requires that the member has lost nothing by it. */
@@ -213,8 +219,8 @@ final class OneStoreScenario {
         return places.stream().map(address).collect(Collectors.joining("\",\"", "[\"", "\"]"));
     }
 
-    private static Release lastRelease() {
-        return Release.installedIn(Path.of(System.getProperty(LAST_RELEASE, "")));
+    private static Release release(String property) {
+        return Release.installedIn(Path.of(System.getProperty(property, "")));
     }
 
     private Node start(int place, Map<String, String> store, String... settings) throws IOException {
@@ -295,7 +301,8 @@ final class OneStoreScenario {
         }
 
         void kill() {
-            process.destroyForcibly().onExit().join();
+            // onExit watches the id, which another process may have got since this one has ended.
+            if (process.isAlive()) process.destroyForcibly().onExit().join();
         }
 
         private boolean isReady() {

@@ -44,7 +44,8 @@ final class TradeCluster implements AutoCloseable {
         }
 
         void kill() {
-            process.destroyForcibly().onExit().join();
+            // onExit watches the id, which another process may have got since this one has ended.
+            if (process.isAlive()) process.destroyForcibly().onExit().join();
         }
 
         void terminate() {

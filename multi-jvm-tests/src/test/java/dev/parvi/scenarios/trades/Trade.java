@@ -40,7 +40,7 @@ public final class Trade extends DurableProcess<TradeRequest, TradeResult> {
         this.bugs = Path.of(settings.string("trade.bugs"));
     }
 
-    // The next three methods are what the generator of the earlier release writes. Today's class would not load there.
+    // The next three methods are what the generator of release 4 writes. Today's class would not load there.
     @Override
     public TradeEntity entity() {
         return new TradeEntity();

@@ -1,4 +1,4 @@
-/** An application that runs on the last release too, so it uses only the API of that release. */
+/** An application that runs on release 4 too, so it uses only the API of that release. */
 @NullMarked
 package dev.parvi.scenarios.trades;
 
