@@ -24,7 +24,7 @@
  *       ({@code NewcomerCheck}). This stops a node that has followed its roster to the address of a lost member that another cluster has reused.
  * </ul>
  *
- * <h2>One cluster has at most two releases</h2>
+ * <h2>A rolling update spans one release</h2>
  *
  * <p>{@code OldReleases} compares the numbers that members announce. A new node checks the members before it serves, and members check each node
  * that joins. Pekko's check of the configuration at a join cannot do this: nodes of release 6 and older send nothing there about their release.
