@@ -49,10 +49,8 @@ public final class InnerQueries {
     /** @param wrapped the outcome of the result of {@link #wrap} for the query */
     public static Read unwrap(EntityCommand query, CommandOutcome.Completed wrapped) {
         var answer = (InnerAnswer) wrapped.reply();
-        var rejected = answer.getRejected();
         CommandOutcome outcome = answer.hasRejected()
-                ? Rejection.ofField(
-                        Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage())
+                ? OutcomeKinds.fromProto(answer.getRejected())
                 : new CommandOutcome.Completed(
                         wrapped.revision(),
                         parse(query.method().reply(), answer.getReply()),
@@ -84,10 +82,7 @@ public final class InnerQueries {
                     System.Logger.Level.ERROR,
                     new EntityName(outer.type().name(), outer.id()) + ": " + rejection.message(),
                     rejection.getCause());
-        answer.getRejectedBuilder()
-                .setCode(rejection.code().name())
-                .setField(rejection.field())
-                .setMessage(rejection.message());
+        answer.setRejected(OutcomeKinds.toProto(rejection));
         return new ReadEffect.Reply<>(answer.build());
     }
 

@@ -1,7 +1,6 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Message;
-import dev.parvi.entity.util.Refusals;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessState;
@@ -39,7 +38,7 @@ final class Mailbox {
                             "a process keeps at most 1,000 signals with 512 KiB until it waits for them");
         // The size of the new signal does not count here, or a large one could wait for ever.
         if (fits(kept.getCount(), kept.getSum(), 1)) return null;
-        if (!isFromItself(command)) return new NotServing(Refusals.fullMailbox(command.entity()));
+        if (!isFromItself(command)) return OutcomeKinds.fullMailbox(command.entity());
         return fits(kept.getCount(), kept.getSum(), FACTOR_FOR_ITSELF)
                 ? null
                 : Rejection.of(

@@ -32,8 +32,9 @@ public final class OutcomeRecords {
 
     /** Returns the record of a rejected command. */
     public static OutcomeRecord of(EntityCommand command, Rejection rejection, long revision, Instant now) {
-        return begin(command, revision, now)
-                .setRejection(StoredRejection.newBuilder()
+        var record = begin(command, revision, now);
+        if (rejection.code() == Rejection.Code.INVALID_ARGUMENT) record.setRejectionKind(rejection.kind());
+        return record.setRejection(StoredRejection.newBuilder()
                         .setCode(rejection.code().name())
                         .setField(rejection.field())
                         .setMessage(rejection.message()))
@@ -95,6 +96,7 @@ public final class OutcomeRecords {
                 .clearCaller()
                 .clearRequestDigest()
                 .clearReply()
+                .clearRejectionKind()
                 .setReplyErased(known.getReplyErased() || !known.getReply().isEmpty());
         if (known.hasRejection())
             erased.getRejectionBuilder().setMessage("the reason was removed with the data of the entity");
@@ -167,10 +169,7 @@ public final class OutcomeRecords {
                     Rejection.Code.KEY_REUSED,
                     "this idempotency key belongs to an earlier " + known.getMethod() + " with another method or body");
         try {
-            var rejected = known.getRejection();
-            if (known.hasRejection())
-                return Rejection.ofField(
-                        Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
+            if (known.hasRejection()) return OutcomeKinds.fromRecord(known, command.request());
             var reply = replyOf(command.type(), command.method(), known.getReply());
             var erased = (known.getSenderDone() ? ErasedReply.HANDLED : ErasedReply.UNSEEN).mark();
             return new CommandOutcome.Completed(known.getReplyErased() ? erased : known.getRevision(), reply, true);

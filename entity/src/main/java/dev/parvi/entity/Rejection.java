@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import dev.parvi.protobuf.RejectionKind;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +12,17 @@ import org.jspecify.annotations.Nullable;
 public final class Rejection extends RuntimeException implements CommandOutcome {
     private final Code code;
     private final String field;
+    private final RejectionKind kind;
 
     private Rejection(Code code, String message, String field, @Nullable Throwable cause) {
+        this(code, message, field, cause, RejectionKind.ORDINARY);
+    }
+
+    private Rejection(Code code, String message, String field, @Nullable Throwable cause, RejectionKind kind) {
         super(message, cause, false, false);
         this.code = code;
         this.field = field;
+        this.kind = kind;
     }
 
     public static Rejection of(Code code, String message) {
@@ -44,6 +51,14 @@ public final class Rejection extends RuntimeException implements CommandOutcome 
     /** Returns the invalid field of the request, or an empty string. */
     public String field() {
         return field;
+    }
+
+    RejectionKind kind() {
+        return kind;
+    }
+
+    Rejection withKind(RejectionKind other) {
+        return new Rejection(code, message(), field, getCause(), other);
     }
 
     @Override

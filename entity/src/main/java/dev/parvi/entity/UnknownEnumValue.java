@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.parvi.protobuf.RejectionKind;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +42,10 @@ public final class UnknownEnumValue {
         if (value instanceof Message nested) return rejectionOf(nested, place + ".");
         return value instanceof EnumValueDescriptor number && number.getIndex() < 0
                 ? Rejection.ofField(
-                        Rejection.Code.INVALID_ARGUMENT,
-                        place,
-                        number.getNumber() + " is not one of " + names(field.getEnumType()))
+                                Rejection.Code.INVALID_ARGUMENT,
+                                place,
+                                number.getNumber() + " is not one of " + names(field.getEnumType()))
+                        .withKind(RejectionKind.UNKNOWN_ENUM_VALUE)
                 : null;
     }
 

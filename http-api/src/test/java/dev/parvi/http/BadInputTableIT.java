@@ -410,6 +410,16 @@ class BadInputTableIT {
         assertThat(SERVER.entities.stored()).isEqualTo(before);
     }
 
+    @Test
+    void an_entity_that_rejects_an_enum_number_in_the_words_of_parvi_keeps_its_code() {
+        var body = "{\"nested\": {\"colour\": 7}}";
+        var detail = "nested.colour: 7 is not one of COLOUR_UNSPECIFIED, RED, BLUE";
+
+        assertThat(SERVER.raw(body("", at("keep"), body, 0, "").request())).contains("problem:invalid-body", detail);
+        assertThat(SERVER.raw(body("", "/wallet/picky/keep", body, 0, "").request()))
+                .contains("problem:invalid-argument", detail);
+    }
+
     /** Control: valid requests that are sent in the same way store events. */
     @Test
     void the_same_requests_without_a_fault_are_stored() {

@@ -61,6 +61,9 @@ final class WalletEntity extends Entity<WalletState, WalletEvent> {
     @Override
     protected Effect<?> decide(EntityType.Method method, WalletState state, Message request, CommandContext context) {
         if (context.entityId().startsWith(TIMELY)) Objects.requireNonNull(context.time());
+        if (context.entityId().equals("picky"))
+            return reject(
+                    Rejection.Code.INVALID_ARGUMENT, "nested.colour", "7 is not one of COLOUR_UNSPECIFIED, RED, BLUE");
         return switch (method.name()) {
             case "Deposit" -> deposit((DepositRequest) request);
             case "Refuse" -> refuse((RefuseRequest) request);

@@ -3,10 +3,10 @@ package dev.parvi.sharding;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Refusals;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
@@ -36,9 +36,6 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     /** The start of Pekko's reason for dropping a message that is longer than {@code maximum-frame-size}. */
     private static final String OVERSIZED = "Discarding oversized payload";
-
-    private static final Rejection REQUEST_TOO_LONG =
-            Rejection.of(Rejection.Code.INVALID_ARGUMENT, Refusals.REQUEST_TOO_LONG);
 
     private static final Rejection QUERY_REPLY_TOO_LONG =
             Rejection.of(Rejection.Code.ENTITY_FAILED, "the reply is too long to be sent between nodes");
@@ -108,7 +105,7 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
         var item = batch == null || batch.size() != 1 ? null : batch.get(0);
         var message = item == null ? dropped.message() : item.message();
         if (message instanceof EntityCommand command)
-            dropped.sender().tell(inPlaceOf(item, EntityReply.to(command, REQUEST_TOO_LONG)), getSelf());
+            dropped.sender().tell(inPlaceOf(item, EntityReply.to(command, OutcomeKinds.REQUEST_TOO_LONG)), getSelf());
         if (message instanceof EntityReply reply) {
             var shorter = new EntityReply(reply.type(), reply.id(), reply.method(), shortened(reply));
             dropped.recipient().tell(inPlaceOf(item, shorter), dropped.sender());

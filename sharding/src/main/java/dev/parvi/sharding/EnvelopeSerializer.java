@@ -7,9 +7,10 @@ import dev.parvi.core.timers.CommandEnvelopes;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandBatch;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.CommandReply;
@@ -149,10 +150,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
                                 .setPayload(completed.reply().toByteString())
                                 .setReplayed(completed.replayed())
                                 .setDependsOnContext(completed.dependsOnContext())),
-                        rejection -> proto.setRejected(CommandReply.Rejected.newBuilder()
-                                .setCode(rejection.code().name())
-                                .setMessage(rejection.message())
-                                .setField(rejection.field())),
+                        rejection -> proto.setRejected(OutcomeKinds.toProto(rejection)),
                         notServing -> proto.setNotServed(
                                 CommandReply.NotServed.newBuilder().setReason(notServing.reason())),
                         unknown -> proto.setUnknown(CommandReply.Unknown.newBuilder()
@@ -168,8 +166,8 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
     private CommandOutcome outcome(CommandReply reply) {
         return switch (reply.getOutcomeCase()) {
             case COMPLETED -> completed(reply);
-            case REJECTED -> rejection(reply.getRejected());
-            case NOT_SERVED -> refusal(reply.getNotServed());
+            case REJECTED -> OutcomeKinds.fromProto(reply.getRejected());
+            case NOT_SERVED -> refusal(reply);
             case UNKNOWN ->
                 reply.getUnknown().getReplyTooLong()
                         ? DeadLetterResponder.REPLY_TOO_LONG
@@ -196,18 +194,11 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         return new OutcomeUnknown("the reply to " + reply.getMethod() + " cannot be read here");
     }
 
-    private static NotServing refusal(CommandReply.NotServed refused) {
-        return refused.getReason().equals(MOVING) ? EntityMoves.REFUSAL : new NotServing(refused.getReason());
-    }
-
-    private static Rejection rejection(CommandReply.Rejected rejected) {
-        Rejection.Code code;
-        try {
-            code = Rejection.Code.valueOf(rejected.getCode());
-        } catch (IllegalArgumentException newer) {
-            code = Rejection.Code.FAILED_PRECONDITION;
-        }
-        return Rejection.ofField(code, rejected.getField(), rejected.getMessage());
+    private static NotServing refusal(CommandReply reply) {
+        var reason = reply.getNotServed().getReason();
+        if (reason.equals(MOVING)) return EntityMoves.REFUSAL;
+        var full = OutcomeKinds.fullMailbox(new EntityName(reply.getEntityType(), reply.getEntityId()).text());
+        return reason.equals(full.reason()) ? full : new NotServing(reason);
     }
 
     private String address() {

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
@@ -114,7 +115,9 @@ class DeadLetterResponderTest {
     void a_request_that_is_too_long_for_other_nodes_gets_a_final_answer() {
         publishOversized(command("a", "Add", 1, "k"), asker.getRef(), ActorRef.noSender());
 
-        assertThat(code(expectOutcome())).isEqualTo(Rejection.Code.INVALID_ARGUMENT);
+        var rejection = (Rejection) expectOutcome();
+        assertThat(rejection.code()).isEqualTo(Rejection.Code.INVALID_ARGUMENT);
+        assertThat(rejection).matches(OutcomeKinds::isRequestTooLong);
     }
 
     @Test

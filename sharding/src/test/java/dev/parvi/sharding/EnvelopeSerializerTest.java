@@ -10,6 +10,7 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerCommands;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
@@ -138,6 +139,34 @@ class EnvelopeSerializerTest {
         assertThat(outcome(new NotServing("the entity is moving"))).matches(EntityMoves::isCauseOf);
         assertThat(EntityMoves.isCauseOf(outcome(new NotServing("the store is failing"))))
                 .isFalse();
+    }
+
+    @Test
+    void a_full_mailbox_travels_as_the_text_of_earlier_releases() throws NotSerializableException {
+        assertThat(outcome(OutcomeKinds.fullMailbox("ledger/a"))).matches(OutcomeKinds::isMailboxFull);
+        assertThat(outcome(new NotServing("the mailbox of ledger/a is full"))).matches(OutcomeKinds::isMailboxFull);
+        assertThat(OutcomeKinds.isMailboxFull(outcome(new NotServing("the store is failing"))))
+                .isFalse();
+    }
+
+    @Test
+    void a_request_that_is_too_long_differs_from_a_rejection_with_the_same_text() throws NotSerializableException {
+        var ofEntity = Rejection.of(Rejection.Code.INVALID_ARGUMENT, OutcomeKinds.REQUEST_TOO_LONG.message());
+
+        assertThat((Rejection) outcome(OutcomeKinds.REQUEST_TOO_LONG)).matches(OutcomeKinds::isRequestTooLong);
+        assertThat(OutcomeKinds.isRequestTooLong((Rejection) outcome(ofEntity))).isFalse();
+    }
+
+    @Test
+    void release_6_reports_a_request_that_is_too_long_by_its_text() throws NotSerializableException {
+        var reply = CommandReply.newBuilder()
+                .setRejected(CommandReply.Rejected.newBuilder()
+                        .setCode("INVALID_ARGUMENT")
+                        .setMessage("the request is too long to be sent between nodes"))
+                .build();
+
+        var read = (EntityReply) serializer().fromBinary(reply.toByteArray(), "parvi.v1.CommandReply");
+        assertThat((Rejection) read.outcome()).matches(OutcomeKinds::isRequestTooLong);
     }
 
     private static CommandOutcome outcome(CommandOutcome outcome) throws NotSerializableException {

@@ -373,6 +373,28 @@ final class ProcessJournalTest {
     }
 
     @Test
+    void a_child_with_another_request_rejects_its_parent() {
+        start("e", process -> {
+            if (process.id().equals("child")) return;
+            ErrandClient.blocking(process).start("child", NOTHING);
+            ErrandClient.blocking(process).run("child", note("other", 0));
+        });
+
+        assertThat(errands.get("e").getRejection().getMessage()).contains("another request");
+    }
+
+    @Test
+    void a_child_that_rejects_in_the_words_of_a_removal_rejects_its_parent() {
+        var text = "a process with this id has ended, and was removed with its result";
+        start("e", process -> {
+            if (process.id().equals("child")) throw Rejection.of(Rejection.Code.ALREADY_EXISTS, text);
+            ErrandClient.blocking(process).run("child", NOTHING);
+        });
+
+        assertThat(errands.get("e").getRejection().getMessage()).isEqualTo(text);
+    }
+
+    @Test
     void processes_that_wait_for_each_other_are_held_and_can_be_cancelled() {
         assertThatThrownBy(() -> start("p", process -> {
                     reserve(process);

@@ -9,6 +9,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
@@ -279,7 +280,7 @@ final class EntityCall {
             expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
             return null;
         }
-        if (RetryPolicy.isMailboxFull(command, outcome)) throw Withheld.untilRoomIn(command.entity());
+        if (OutcomeKinds.isMailboxFull(outcome)) throw Withheld.untilRoomIn(command.entity());
         var verdict = RetryPolicy.of(command, outcome);
         if (verdict == RetryPolicy.Verdict.FINAL) onOutcome(outcome);
         else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);

@@ -2,10 +2,9 @@ package dev.parvi.core.outcomes;
 
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.util.Refusals;
 import java.time.Duration;
 
 /** Decides what the result of one attempt means for its sender. */
@@ -42,8 +41,7 @@ public final class RetryPolicy {
                     case ENTITY_FAILED ->
                         command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
                     // The receiver has not seen such a request, and would accept it from its own node.
-                    case INVALID_ARGUMENT ->
-                        rejection.message().equals(Refusals.REQUEST_TOO_LONG) ? Verdict.FAILED : Verdict.FINAL;
+                    case INVALID_ARGUMENT -> OutcomeKinds.isRequestTooLong(rejection) ? Verdict.FAILED : Verdict.FINAL;
                     default -> Verdict.FINAL;
                 },
                 notServing -> Verdict.RETRY,
@@ -61,11 +59,6 @@ public final class RetryPolicy {
                 && rejection.code() != Rejection.Code.DELETED
                 && !(rejection.code() == Rejection.Code.ALREADY_EXISTS
                         && command.type().isRun(command.method()));
-    }
-
-    /** Returns whether a signal has met a full mailbox. That may last for days, so the sender should wait without a thread. */
-    public static boolean isMailboxFull(EntityCommand command, CommandOutcome outcome) {
-        return outcome instanceof NotServing refusal && refusal.reason().equals(Refusals.fullMailbox(command.entity()));
     }
 
     /** Returns the pause before a command is sent again after this number of attempts. */

@@ -1,6 +1,6 @@
 package dev.parvi.core.positions;
 
-import dev.parvi.entity.util.Refusals;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class Withheld extends RuntimeException {
     public static Withheld untilRoomIn(String process) {
         return new Withheld(
                 HoldReason.NO_OUTCOME,
-                Refusals.fullMailbox(process) + "; the signal is retried until there is room",
+                OutcomeKinds.fullMailbox(process).reason() + "; the signal is retried until there is room",
                 process);
     }
 

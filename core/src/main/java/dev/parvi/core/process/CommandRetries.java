@@ -5,6 +5,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HoldReason;
@@ -43,7 +44,7 @@ final class CommandRetries {
                                 ? BEHIND
                                 : outcome)
                 .thenCompose(outcome -> {
-                    if (RetryPolicy.isMailboxFull(command, outcome)) throw Withheld.untilRoomIn(command.entity());
+                    if (OutcomeKinds.isMailboxFull(outcome)) throw Withheld.untilRoomIn(command.entity());
                     var verdict = RetryPolicy.of(command, outcome);
                     if (verdict == RetryPolicy.Verdict.FINAL) return CompletableFuture.completedFuture(outcome);
                     if (outcome == BEHIND && host.tick().uptime() >= until) forceLoad(host, command);

@@ -1,5 +1,6 @@
 package dev.parvi.core.process;
 
+import com.google.protobuf.StringValue;
 import dev.parvi.core.delivery.FanOut;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
@@ -13,7 +14,6 @@ import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
-import dev.parvi.process.journal.JournalWrites;
 import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
@@ -326,9 +326,7 @@ final class ProcessCommands {
         var command = asked.command;
         var call = asked.call.toBuilder();
         if (outcome instanceof Rejection rejection) {
-            if (asked.awaitsEnd
-                    && (rejection.code() == Rejection.Code.DELETED
-                            || rejection.message().equals(JournalWrites.REMOVED))) throw removed(command);
+            if (asked.awaitsEnd && isRemoved(command, rejection)) throw removed(command);
             Calls.rejected(call, rejection);
         } else Calls.answered(call, Calls.require(outcome));
         if (scope.start().state().getRuns() > 0
@@ -379,6 +377,18 @@ final class ProcessCommands {
         awaitEnd(sent);
         if (sent.join() instanceof CommandOutcome.Completed answer) return (ProcessCall) answer.reply();
         throw removed(run);
+    }
+
+    /**
+     * A removed child rejects {@code Run} with the same code as a child with another request, but it also rejects an inquiry. The inquiry is not
+     * recorded, because a turn of the earlier engine must repeat exactly the commands that its release has sent.
+     */
+    private boolean isRemoved(EntityCommand run, Rejection rejection) {
+        if (rejection.code() != Rejection.Code.ALREADY_EXISTS) return rejection.code() == Rejection.Code.DELETED;
+        var inquiry = Calls.own(run.type(), run.id(), ".Inquire", StringValue.getDefaultInstance());
+        var sent = CommandRetries.ask(scope.start().host(), inquiry);
+        awaitEnd(sent);
+        return sent.join() instanceof Rejection;
     }
 
     private static Withheld removed(EntityCommand run) {

@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.LedgerCommands;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import java.time.Duration;
@@ -56,8 +57,13 @@ final class RetryPolicyTest {
 
     @Test
     void a_request_that_is_too_long_for_the_network_has_no_outcome() {
-        var tooLong = Rejection.of(Rejection.Code.INVALID_ARGUMENT, "the request is too long to be sent between nodes");
-        assertThat(RetryPolicy.of(OF_CONSUMER, tooLong)).isEqualTo(Verdict.FAILED);
+        assertThat(RetryPolicy.of(OF_CONSUMER, OutcomeKinds.REQUEST_TOO_LONG)).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
+    void the_rejection_of_an_entity_is_final_whatever_its_text() {
+        var ofEntity = Rejection.of(Rejection.Code.INVALID_ARGUMENT, OutcomeKinds.REQUEST_TOO_LONG.message());
+        assertThat(RetryPolicy.of(OF_CONSUMER, ofEntity)).isEqualTo(Verdict.FINAL);
     }
 
     @Test

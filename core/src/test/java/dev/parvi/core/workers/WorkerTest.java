@@ -14,6 +14,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
@@ -80,8 +81,7 @@ class WorkerTest {
     }
 
     private void fillMailbox() {
-        node.receiver =
-                command -> CompletableFuture.completedFuture(new NotServing("the mailbox of ledger/full is full"));
+        node.receiver = command -> CompletableFuture.completedFuture(OutcomeKinds.fullMailbox("ledger/full"));
     }
 
     @Test

@@ -28,9 +28,6 @@ import java.util.stream.Stream;
 
 /** Decides what callers, turns and operators add to the journal of a process. The methods return events, and throw rejections. */
 public final class JournalWrites {
-    /** The rejection of {@code Run} after {@code keep} is over. It says nothing about how the process has ended. */
-    public static final String REMOVED = "a process with this id has ended, and was removed with its result";
-
     /** No message begins with the tag 0. */
     private static final ByteString NO_MESSAGE = ByteString.copyFrom(new byte[1]);
 
@@ -61,7 +58,8 @@ public final class JournalWrites {
             return List.of(ProcessEvent.newBuilder().setStarted(started).build());
         }
         if (state.getStatus() == ProcessInfo.Status.STATUS_UNSPECIFIED)
-            throw Rejection.of(Code.ALREADY_EXISTS, REMOVED);
+            throw Rejection.of(
+                    Code.ALREADY_EXISTS, "a process with this id has ended, and was removed with its result");
         var first = state.getRuns() == 0 ? state.getRequest() : state.getFirstRequest();
         if (state.getPrincipal().equals(context.principal())
                 && Calls.parse(request, first).equals(request)) return List.of();

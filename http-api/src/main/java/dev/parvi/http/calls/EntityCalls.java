@@ -5,8 +5,8 @@ import dev.parvi.core.process.ReplyWait;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.UnknownEnumValue;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.admission.Permit;
 import dev.parvi.http.exchange.Allow;
@@ -304,13 +304,10 @@ public final class EntityCalls {
 
         /** Converts a rejection to a response. A rejection that an unknown enum number caused becomes an invalid request. */
         private HttpResponse rejected(Rejection rejection, Message request) {
-            var unknown =
-                    rejection.code() == Rejection.Code.INVALID_ARGUMENT ? UnknownEnumValue.rejectionOf(request) : null;
-            if (unknown == null || !unknown.message().equals(rejection.message()))
-                return Answers.rejected(rejection, key);
+            if (!OutcomeKinds.isUnknownEnumValue(rejection, request)) return Answers.rejected(rejection, key);
             var kind = isRead ? ProblemKind.INVALID_PARAMETER : ProblemKind.INVALID_BODY;
             pending.setCountedAs(kind.code());
-            return Answers.problem(HttpProblem.ofField(kind, unknown.field(), unknown.message()));
+            return Answers.problem(HttpProblem.ofField(kind, rejection.field(), rejection.message()));
         }
 
         private HttpResponse completed(CommandOutcome.Completed outcome) {

@@ -5,7 +5,6 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
-import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.Aging;
 import dev.parvi.core.removal.Purger;
@@ -22,6 +21,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
@@ -280,7 +280,7 @@ public final class MemoryNode implements EntityClient {
         public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
             var outcome = decide(command.withDeadline(Instant.MAX));
             return CompletableFuture.completedFuture(
-                    outcome instanceof NotServing absent && !RetryPolicy.isMailboxFull(command, outcome)
+                    outcome instanceof NotServing absent && !OutcomeKinds.isMailboxFull(outcome)
                             ? Rejection.of(Rejection.Code.NOT_FOUND, absent.reason())
                             : outcome);
         }
