@@ -1,5 +1,6 @@
 package dev.parvi.core.backup;
 
+import dev.parvi.core.copy.CopiedConsumers;
 import dev.parvi.core.copy.CopiedLogs;
 import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Progress;
@@ -167,7 +168,7 @@ public final class Restore {
                         save(writer, role.role().toBuilder().setRestoredChanges(number));
                 });
         writer.flush(true);
-        if (cut.getCut().getHasProgress()) StoreWriter.releaseConsumers(target, StoreRetries.catalog(target), "");
+        CopiedConsumers.release(target, cut.getCut(), StoreRetries.catalog(target), "");
         save(role.role().toBuilder().setRestoredCut(true));
     }
 

@@ -1,7 +1,13 @@
 package dev.parvi.core.copy;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.persistence.EntityListing.EntityExtent;
+import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Decides which logs of a store belong to a copy of it. */
 public final class CopiedLogs {
@@ -23,16 +29,30 @@ public final class CopiedLogs {
 
     /** Returns whether the store has anything that a copy with this prefix could contain. */
     public static boolean hasAny(EventStore store, String prefix) {
-        var cursor = "";
-        do {
-            var at = cursor;
-            var page = StoreRetries.get(() -> store.entities(prefix, at, PAGE));
-            if (page.entities().stream()
-                    .anyMatch(extent ->
-                            isCopied(extent.entity(), prefix) && DataKind.of(extent.entity()) != DataKind.TOPICS))
-                return true;
-            cursor = page.next();
-        } while (!cursor.isEmpty());
-        return false;
+        return pages(store, prefix)
+                .flatMap(List::stream)
+                .anyMatch(
+                        extent -> isCopied(extent.entity(), prefix) && DataKind.of(extent.entity()) != DataKind.TOPICS);
+    }
+
+    /** Lists all logs with this prefix. Each page is read when the stream needs it, and may be empty. */
+    static Stream<List<EntityExtent>> pages(EventStore store, String prefix) {
+        Function<String, Optional<EntityPage>> read =
+                cursor -> Optional.of(StoreRetries.get(() -> store.entities(prefix, cursor, PAGE)));
+        return Stream.iterate(
+                        read.apply(""),
+                        Optional::isPresent,
+                        page -> page.map(EntityPage::next)
+                                .filter(next -> !next.isEmpty())
+                                .flatMap(read))
+                .map(page -> page.orElseThrow().entities());
+    }
+
+    /** Returns the types whose imports these logs mark. */
+    static Stream<String> importedTypes(List<EntityExtent> logs) {
+        return logs.stream()
+                .map(EntityExtent::entity)
+                .filter(log -> DataKind.of(log) == DataKind.IMPORTS)
+                .map(log -> log.substring(DataKind.IMPORTS.prefix().length()));
     }
 }

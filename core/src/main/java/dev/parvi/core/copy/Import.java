@@ -113,7 +113,7 @@ public final class Import {
     }
 
     private void finish(StoredRole role, ExportCut cut, String wanted) {
-        if (!role.isPrimary() && cut.getHasProgress()) StoreWriter.releaseConsumers(target, cut.getCatalog(), wanted);
+        if (!role.isPrimary()) CopiedConsumers.release(target, cut, cut.getCatalog(), wanted);
         var primary = RoleChanges.primary(role.role(), cut)
                 .setGeneration(RoleChanges.nextGeneration(role.role(), cut, host))
                 .setLostSinceMillis(cut.getEarliestMillis());

@@ -1,12 +1,18 @@
 package dev.parvi.core.copy;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.schema.StoredCatalog;
 import dev.parvi.core.schema.StoredIndexes;
+import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.ImportMark;
 import dev.parvi.protobuf.StoreRole;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +55,29 @@ public final class ImportGuards {
             StoredIndexes.invalidate(target, EntityName.prefixOf(type));
             return true;
         });
+    }
+
+    /** Records where the import of a Pekko journal ends, unless an earlier pass has done so. No node may run. */
+    public void finishJournal(String type) {
+        var logs = new StoreAdapter(target);
+        var state = StoreRetries.get(() -> ImportMarks.read(logs, type));
+        if (!state.isOpen() || state.hasEnd()) return;
+        var mark = ImportMark.newBuilder()
+                .setServedUntilMillis(servedUntilMillis(type))
+                .setEnd(StoreRetries.get(target::feedEnd))
+                .build();
+        StoreRetries.get(() -> ImportMarks.open(logs, type, mark));
+    }
+
+    /** A time in the future would hide later events from the consumers of a copy. */
+    private long servedUntilMillis(String type) {
+        if (!StoredCatalog.typesIn(StoreRetries.catalog(target)).contains(type)) return 0;
+        var last = CopiedLogs.pages(target, EntityName.prefixOf(type))
+                .flatMap(page -> StoreRetries.events(target, page, EntityExtent::head).stream())
+                .filter(event -> !FeedAfterImport.isJournal(event.writer()))
+                .mapToLong(event -> StoredEvents.record(event).getTimeMillis())
+                .max();
+        return Math.min(last.orElse(0), CopyHost.SYSTEM.millis());
     }
 
     /** Returns whether any entity has got events. */

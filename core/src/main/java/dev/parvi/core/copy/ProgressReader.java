@@ -1,6 +1,7 @@
 package dev.parvi.core.copy;
 
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
@@ -15,6 +16,7 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedProgress;
 import dev.parvi.protobuf.ExportedTimer;
 import dev.parvi.protobuf.ExportedTimers;
+import dev.parvi.protobuf.PendingImports;
 import dev.parvi.protobuf.RevisionRange;
 import dev.parvi.protobuf.TimersChanged;
 import java.time.Duration;
@@ -23,9 +25,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +61,14 @@ final class ProgressReader {
     private final WorkerPool threads;
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
 
+    /** The logs in which the last {@link #readPositions} has found no position. */
+    private final Queue<PositionLog> unstarted = new ConcurrentLinkedQueue<>();
+
+    /** By type, as read before the positions. */
+    private final Map<String, ImportMarks.State> imports = new TreeMap<>();
+
+    private PendingImports writtenImports = PendingImports.getDefaultInstance();
+
     /** Each worker takes several reads, so the threads read many at once. The blocks of different workers may have any order. */
     ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host, WorkerPool threads) {
         this.threads = threads;
@@ -62,8 +78,56 @@ final class ProgressReader {
         this.out = out;
     }
 
+    /**
+     * Reads the imports of these types, and returns whether any has changed. Call it before {@link #readPositions}: a worker stops the positions first,
+     * and then closes the import.
+     */
+    boolean readImports(List<String> types) {
+        var hasChanged = false;
+        var states = StoreRetries.all(types, type -> ImportMarks.read(logs, type));
+        for (var n = 0; n < types.size(); n++) {
+            if (states.get(n).equals(imports.put(types.get(n), states.get(n)))) continue;
+            hasChanged = true;
+            sourcesOf(types.get(n)).forEach(source -> source.isRequired = true);
+        }
+        return hasChanged;
+    }
+
+    private Stream<Source> sourcesOf(String type) {
+        return sources.values().stream().filter(source -> source.type.equals(type));
+    }
+
+    /** Returns the imports for the cut. Call it after {@link #writeBacklogs}. */
+    PendingImports writeImports() {
+        var all = PendingImports.newBuilder();
+        imports.forEach((type, state) -> {
+            if (state.isOpen() || state.hasEnd() && sourcesOf(type).anyMatch(source -> source.waits))
+                all.addPendingBuilder()
+                        .setEntityType(type)
+                        .setStopsAll(state.isOpen())
+                        .setHasEnd(state.hasEnd())
+                        .setServedUntilMillis(state.mark().getServedUntilMillis());
+        });
+        // Earlier releases fail at this block. It also makes a backup store the cut.
+        for (var pending : all.getPendingList())
+            if (!writtenImports.getPendingList().contains(pending))
+                out.accept(ExportBlock.newBuilder()
+                        .setProgress(ExportedProgress.newBuilder().setEntityType(pending.getEntityType()))
+                        .build());
+        writtenImports = all.build();
+        return writtenImports;
+    }
+
+    /** Returns whether a worker has got its first position since {@link #readPositions}. */
+    boolean hasNewPositions() {
+        return StoreRetries.all(
+                        List.copyOf(unstarted), log -> logs.head(log.name()).thenApply(head -> head != log.head()))
+                .contains(true);
+    }
+
     /** Reads the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
     void readPositions(ConsumerCatalog consumers, String prefix) {
+        unstarted.clear();
         var quarters = new ArrayList<Runnable>();
         for (var consumer : consumers.getConsumersList()) {
             var type = consumer.getEntityType();
@@ -110,6 +174,9 @@ final class ProgressReader {
         private long changesLeft;
         private @Nullable Scan scan;
 
+        /** Whether the position that was written last is stopped after an import. */
+        private boolean waits;
+
         private Source(DeclaredConsumer consumer, int worker) {
             this.consumer = consumer.getName();
             this.type = consumer.getEntityType();
@@ -119,7 +186,9 @@ final class ProgressReader {
 
         private void read() {
             if ((scan != null || isDivided) && !isRequired) return;
-            var position = StoreRetries.get(log::read);
+            var stored = StoreRetries.get(log::read);
+            if (stored.isEmpty()) unstarted.add(log);
+            var position = Objects.requireNonNull(imports.get(type)).isOpen() ? Optional.of(stopped(stored)) : stored;
             if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
             isDivided = Positions.isDivided(position);
             // A quarter removes its timers after its division, which may have happened while they were read.
@@ -127,6 +196,14 @@ final class ProgressReader {
                 isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
             known = log.positionRevision();
             scan = new Scan(isDivided ? Positions.DIVIDED : position.get());
+        }
+
+        /** Returns the position as the first worker after an import will change it. Its backlog would have all imported entities. */
+        private static ConsumerPosition stopped(Optional<ConsumerPosition> stored) {
+            var position = stored.orElse(ConsumerPosition.getDefaultInstance());
+            return position.getStopped().isEmpty()
+                    ? position.toBuilder().setStopped(Positions.IMPORTED).build()
+                    : position;
         }
 
         /** Returns whether any timers had to be read. */
@@ -223,8 +300,6 @@ final class ProgressReader {
                 position = stored.toBuilder().clearCursor();
                 cursor = stored.getCursor();
                 isAtStart = cursor.isEmpty();
-                if (!isDivided && StoreRetries.get(() -> new Positions(logs).isImported(type)))
-                    position.setStopped(Positions.IMPORTED);
             }
 
             /** Continues for a time, and writes the position if it reaches the end of the feed. Returns whether it has. */
@@ -233,6 +308,7 @@ final class ProgressReader {
                 while (!isAtStart && position.getStopped().isEmpty() && readPage())
                     if (!isRequired && host.nanos() - endNanos > 0) return false;
                 write();
+                waits = position.getStopped().equals(Positions.IMPORTED);
                 isRequired = false;
                 return true;
             }

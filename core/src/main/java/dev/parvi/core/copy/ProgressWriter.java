@@ -83,6 +83,8 @@ final class ProgressWriter {
 
     /** Keeps the position until {@link #flush}. */
     void add(ExportedProgress block) {
+        // Such a block only stops earlier releases.
+        if (block.getConsumer().isEmpty()) return;
         var log = new PositionLog(logs, block.getConsumer(), block.getWorker());
         if (block.hasPosition()) pending.put(log.name(), new Pending(log, block, new LinkedHashMap<>()));
         var worker = Objects.requireNonNull(pending.get(log.name()), "a backlog follows its position");

@@ -134,8 +134,7 @@ public final class Promotion {
     /** Nodes build the indexes again, because a copy has none, and those of a restored database may be newer than its events. */
     private void finish(StoredRole known, StoreRole.Builder primary) {
         StoredIndexes.invalidate(store);
-        if (known.isStandby() && known.role().getCut().getHasProgress())
-            StoreWriter.releaseConsumers(store, StoreRetries.catalog(store), "");
+        if (known.isStandby()) CopiedConsumers.release(store, known.role().getCut(), StoreRetries.catalog(store), "");
         RoleChanges.store(store, known, primary);
     }
 }

@@ -39,8 +39,6 @@ public final class Standby implements ContinuousCopy {
         this.target = target;
         this.role = RoleChanges.read(target);
         requireStandbyOf(RoleChanges.ofSource(source), role);
-        // Positions must pass the events that the crash of an earlier follower repeats in a delayed feed.
-        if (!target.isFeedPrompt()) StoreRetries.get(target::feedEnd);
         this.writer = new StoreWriter(target, "", true, clock);
         this.purges = new PurgeCopy(source, target, clock);
         var id = role.role().getId();

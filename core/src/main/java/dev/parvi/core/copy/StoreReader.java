@@ -2,6 +2,9 @@ package dev.parvi.core.copy;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.schema.StoredCatalog;
+import dev.parvi.core.store.FeedAfterImport;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
@@ -13,7 +16,9 @@ import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,11 +127,26 @@ public final class StoreReader implements AutoCloseable {
         workers.forEach(page.entities(), extent -> {
             if (CopiedLogs.isCopied(extent.entity(), prefix)) new HistoryReader(store, extent, out, tally).write();
         });
-        checkpoint = at.toBuilder()
+        checkpoint = withImports(at, CopiedLogs.importedTypes(page.entities()))
                 .setCursor(page.next())
                 .setListingsLeft(at.getListingsLeft() - (page.next().isEmpty() ? 1 : 0))
                 .setTotals(tally.totals().toStored())
                 .build();
+    }
+
+    private static ExportCheckpoint.Builder withImports(ExportCheckpoint at, Stream<String> types) {
+        return at.toBuilder()
+                .addAllImportedTypes(types.distinct()
+                        .filter(type -> !at.getImportedTypesList().contains(type))
+                        .toList());
+    }
+
+    /** Returns the types of this copy that may have an import. */
+    private List<String> types(ExportHeader current) {
+        return Stream.concat(StoredCatalog.typesIn(current).stream(), checkpoint.getImportedTypesList().stream())
+                .filter(type -> EntityName.prefixOf(type).startsWith(prefix))
+                .distinct()
+                .toList();
     }
 
     /**
@@ -134,6 +154,9 @@ public final class StoreReader implements AutoCloseable {
      *
      * <p>A removal may take events that a position of this round still counts as unhandled. The claim prevents that. If it was lost, the round is
      * repeated with later positions. So is a slow one while the rounds get shorter, because nodes of earlier releases ignore claims and only delay their purges.
+     *
+     * <p>A round is also repeated if an import or a consumer has begun during it. The copy would otherwise deliver the imported events, or begin the
+     * consumer at another event.
      */
     public ExportCut cut() {
         var before = catalog;
@@ -143,6 +166,7 @@ public final class StoreReader implements AutoCloseable {
             var begunNanos = clock.nanos();
             var cut = ExportCut.newBuilder().setEarliestMillis(clock.millis());
             var current = StoreRetries.catalog(store);
+            progress.readImports(types(current));
             progress.readPositions(current.getConsumers(), prefix);
             StoreRetries.get(store::awaitFeed);
             readFeed();
@@ -161,8 +185,12 @@ public final class StoreReader implements AutoCloseable {
                                 : "The copy has stood still for minutes, and removals have gone on without it: copy to a faster destination");
             // A release may have started during the round, and stored events of its schemas.
             catalog = StoreRetries.catalog(store);
+            if (progress.readImports(types(catalog))
+                    || !catalog.getConsumers().equals(current.getConsumers())
+                    || progress.hasNewPositions()) continue;
             if (before == null || !catalog.equals(before)) cut.setCatalog(catalog);
             return cut.setHasProgress(current.getConsumers().getReleasesCount() > 0)
+                    .setImports(progress.writeImports())
                     .setGeneration(StoreRetries.get(() -> StoredRole.read(store))
                             .role()
                             .getGeneration())
@@ -185,7 +213,10 @@ public final class StoreReader implements AutoCloseable {
             var events = page.events().stream()
                     .filter(event -> CopiedLogs.isCopied(event.entity(), prefix))
                     .toList();
-            var next = at.toBuilder().setFeedCursor(page.next());
+            var imported = events.stream()
+                    .filter(event -> FeedAfterImport.isJournal(event.writer()))
+                    .map(event -> EntityName.parse(event.entity()).type());
+            var next = withImports(at, imported).setFeedCursor(page.next());
             if (!mayLackEvents()) next.setCompleteCursor(page.next());
             if (!events.isEmpty()) {
                 changes.write(events);

@@ -3,6 +3,7 @@ package dev.parvi.core.copy;
 import dev.parvi.core.schema.StoredCatalog;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.ExportHeader;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Repeats requests while the store is unavailable, for example because of other load. All requests can be repeated safely, because appends
@@ -78,6 +80,21 @@ public final class StoreRetries {
         var found = new ArrayList<StoredEvent>(1);
         get(() -> store.replay(entity, revision, revision, 1, found::add));
         return found.stream().findFirst();
+    }
+
+    /** Returns one event of each entity that still has it. */
+    static List<StoredEvent> events(
+            EventStore store, List<EntityExtent> entities, ToLongFunction<EntityExtent> revisionOf) {
+        var events = new ArrayList<StoredEvent>();
+        for (var part : inParts(entities))
+            all(part, extent -> {
+                        var found = new ArrayList<StoredEvent>(1);
+                        var revision = revisionOf.applyAsLong(extent);
+                        return store.replay(extent.entity(), revision, revision, 1, found::add)
+                                .thenApply(done -> found);
+                    })
+                    .forEach(events::addAll);
+        return events;
     }
 
     private static RuntimeException asRuntime(Throwable cause) {

@@ -1,18 +1,14 @@
 package dev.parvi.core.copy;
 
 import dev.parvi.core.logs.DataKind;
-import dev.parvi.core.positions.Positions;
 import dev.parvi.core.schema.StoredCatalog;
-import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.protobuf.DeclaredConsumer;
-import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvents;
-import dev.parvi.protobuf.schema.EventSchemas;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +54,12 @@ public final class StoreWriter implements AutoCloseable {
 
     private @Nullable ExportHeader catalog;
     private boolean marksContinuations = true;
+
+    /**
+     * Whether the target's feed may still lack old histories. Positions must pass these exactly: a consumer may have skipped their events, and no
+     * stored outcome would then prevent the effects.
+     */
+    private boolean mayFeedLackHistories = true;
 
     /**
      * @param prefix the start of the wanted ids; empty for all
@@ -130,6 +132,8 @@ public final class StoreWriter implements AutoCloseable {
         throwFailure();
         // Releases that do not know Parvi's own logs export all of them.
         if (!CopiedLogs.isCopied(block.getEntity(), prefix)) return;
+        if (block.getEventsCount() > 0
+                && FeedAfterImport.isJournal(block.getEvents(0).getWriter())) mayFeedLackHistories = true;
         acquire(work.bytes());
         var lane = lanes.get(Math.floorMod(block.getEntity().hashCode(), THREADS));
         lane.waiting.add(work);
@@ -218,30 +222,11 @@ public final class StoreWriter implements AutoCloseable {
         else if (catalog != null) StoredCatalog.add(target, catalog);
         catalog = null;
         // Only feedEnd passes the events that the crash of an earlier attempt repeats.
-        if (isExact && progress.hasPending())
+        if ((isExact || mayFeedLackHistories) && progress.hasPending()) {
             StoreRetries.get(() -> target.feedEnd().thenCompose(end -> target.awaitFeed()));
+            mayFeedLackHistories = false;
+        }
         progress.flush();
-    }
-
-    /**
-     * Lets the consumers of a complete copy run. Other consumers of the target stop.
-     *
-     * @param source the catalog of the source
-     */
-    public static void releaseConsumers(EventStore target, ExportHeader source, String prefix) {
-        var restored = source.getConsumers().getConsumersList().stream()
-                .filter(consumer -> !consumer.getEntityType().isEmpty())
-                .toList();
-        var names = restored.stream().map(DeclaredConsumer::getName).toList();
-        Stream.concat(
-                        source.getSchemas().getSchemasList().stream()
-                                .filter(schema -> !EventSchemas.isOfState(schema))
-                                .map(EventSchema::getEntityType),
-                        restored.stream().map(DeclaredConsumer::getEntityType))
-                .distinct()
-                .filter(type -> EntityName.prefixOf(type).startsWith(prefix))
-                .forEach(type -> StoreRetries.get(
-                        () -> new Positions(new StoreAdapter(target)).continueAfterImport(type, names)));
     }
 
     private void acquire(int bytes) {

@@ -14,6 +14,10 @@
  * outcome of every timer that is gone. They may be a moment older than the cut, as after a crash. A cursor is valid in one store only, so a position is
  * copied as the list of its unhandled events ({@code ProgressReader}, {@link dev.parvi.core.store.RestoredFeed}).
  *
+ * <p><b>Imports.</b> A cut names the imports after which consumers wait, and {@link dev.parvi.core.copy.CopiedConsumers} marks them in the target. The
+ * end of an import is a cursor too, but it is copied as a rule ({@link dev.parvi.core.store.FeedAfterImport}). A list of the later events would grow
+ * for as long as a type has no consumer, and each start of a backup would have to read them all.
+ *
  * <p><b>Deleted events</b> leave a gap. The writer appends small placeholders for them and deletes these, because revisions are never reused.
  *
  * <p><b>Roles.</b> The {@link dev.parvi.persistence.StoredRole} of the target keeps nodes away until a copy is complete, and says where an interrupted

@@ -11,53 +11,63 @@ import java.util.concurrent.CompletableFuture;
 public final class ImportMarks {
     private ImportMarks() {}
 
+    /**
+     * The last import of a type.
+     *
+     * @param head the head of the log, which differs after each change
+     */
+    public record State(long head, ImportMark mark) {
+        /** Returns whether the consumers are still to be stopped. */
+        public boolean isOpen() {
+            return ImportMarks.isOpen(head);
+        }
+
+        public boolean hasEnd() {
+            return !mark.getEnd().isEmpty();
+        }
+    }
+
     /** Returns whether the consumers are still to be stopped if the log has this head. */
     static boolean isOpen(long head) {
         return head % 2 == 1;
     }
 
-    /** Marks the start of an import, whose end is not known. */
-    static CompletableFuture<Void> open(Logs logs, String entityType) {
+    /** Records that the consumers must stop for an import. The mark is empty at the start of the import, and has its end afterwards. */
+    public static CompletableFuture<Void> open(Logs logs, String entityType, ImportMark mark) {
         return logs.recover(DataKind.IMPORTS.logOf(entityType))
-                .thenCompose(head -> endAt(logs, entityType, head)
-                        .thenCompose(end -> isOpen(head) && end.isEmpty()
-                                ? Futures.done()
-                                : append(logs, entityType, head, isOpen(head) ? 2 : 1, "")
-                                        .thenCompose(any -> open(logs, entityType))));
-    }
-
-    /** Records the end of the feed for an import that has none yet. No node may run. */
-    public static CompletableFuture<Void> finish(DeliveryStore store, String entityType) {
-        return store.recover(DataKind.IMPORTS.logOf(entityType))
-                .thenCompose(head -> endAt(store, entityType, head)
-                        .thenCompose(end -> !isOpen(head) || !end.isEmpty()
-                                ? Futures.done()
-                                : store.feedEnd()
-                                        .thenCompose(cursor -> append(store, entityType, head, 2, cursor))
-                                        .thenAccept(any -> {})));
+                .thenCompose(head -> stateAt(logs, entityType, head))
+                .thenCompose(state -> state.isOpen() && state.mark.equals(mark)
+                        ? Futures.done()
+                        : append(logs, entityType, state.head, state.isOpen() ? 2 : 1, mark)
+                                .thenCompose(any -> open(logs, entityType, mark)));
     }
 
     /** Records that the consumers are stopped. */
     static CompletableFuture<Boolean> close(Logs logs, String entityType, long head) {
-        return append(logs, entityType, head, 1, "");
+        return append(logs, entityType, head, 1, ImportMark.getDefaultInstance());
     }
 
     /** Returns the cursor after the last import, or an empty string if it is not known. */
     public static CompletableFuture<String> endOfLast(Logs logs, String entityType) {
-        return logs.head(DataKind.IMPORTS.logOf(entityType))
-                .thenCompose(head -> endAt(logs, entityType, isOpen(head) ? head : head - 1));
+        return read(logs, entityType).thenApply(state -> state.mark.getEnd());
     }
 
-    private static CompletableFuture<String> endAt(Logs logs, String entityType, long revision) {
-        if (!isOpen(revision)) return CompletableFuture.completedFuture("");
+    public static CompletableFuture<State> read(Logs logs, String entityType) {
+        return logs.head(DataKind.IMPORTS.logOf(entityType)).thenCompose(head -> stateAt(logs, entityType, head));
+    }
+
+    private static CompletableFuture<State> stateAt(Logs logs, String entityType, long head) {
+        var empty = ImportMark.getDefaultInstance();
+        if (head == 0) return CompletableFuture.completedFuture(new State(head, empty));
+        var revision = isOpen(head) ? head : head - 1;
         return logs.read(DataKind.IMPORTS.logOf(entityType), revision, revision, 1)
-                .thenApply(found -> found.isEmpty()
-                        ? ""
-                        : found.get(0).payload(ImportMark.getDefaultInstance()).getEnd());
+                .thenApply(found ->
+                        new State(head, found.isEmpty() ? empty : found.get(0).payload(empty)));
     }
 
-    private static CompletableFuture<Boolean> append(Logs logs, String entityType, long head, int count, String end) {
-        var mark = Logs.event(ImportMark.newBuilder().setEnd(end).build()).build();
-        return logs.append(DataKind.IMPORTS.logOf(entityType), head, Collections.nCopies(count, mark));
+    private static CompletableFuture<Boolean> append(
+            Logs logs, String entityType, long head, int count, ImportMark mark) {
+        var event = Logs.event(mark).build();
+        return logs.append(DataKind.IMPORTS.logOf(entityType), head, Collections.nCopies(count, event));
     }
 }

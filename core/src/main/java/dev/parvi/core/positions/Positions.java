@@ -6,6 +6,7 @@ import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ImportMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,10 @@ public final class Positions {
     /** The reason of a stop after an import. */
     public static final String IMPORTED =
             "events were imported, and the import does not say which of them the consumer has handled";
+
+    /** The reason of a stop in a copy that lacks the consumer's position. */
+    public static final String NOT_COPIED =
+            "it was not deployed when this store was copied, so the copy does not say which events it has handled";
 
     /** The last position of a quarter. */
     public static final ConsumerPosition DIVIDED =
@@ -168,7 +173,7 @@ public final class Positions {
 
     /** Records that entities of this type are about to be imported. */
     public static CompletableFuture<Void> beforeImport(Logs logs, String entityType) {
-        return ImportMarks.open(logs, entityType);
+        return ImportMarks.open(logs, entityType, ImportMark.getDefaultInstance());
     }
 
     /** Returns whether entities of this type were imported, and its consumers are not stopped yet. */
@@ -203,6 +208,15 @@ public final class Positions {
                     .thenCompose(stopped -> ImportMarks.close(store, entityType, head))
                     .thenAccept(any -> {});
         });
+    }
+
+    /** Stops the workers that have no position, although they have had one in the source of this copy. */
+    public CompletableFuture<Void> stopIfNotCopied(String consumer) {
+        var stopped = ConsumerPosition.newBuilder().setStopped(NOT_COPIED).build();
+        return CompletableFuture.allOf(Workers.quarters().stream()
+                .map(worker ->
+                        change(consumer, worker, stored -> stored.isEmpty() ? Optional.of(stopped) : Optional.empty()))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** The mark is read after the position: a slow caller must not stop a consumer that another has stopped and an operator has reset. */

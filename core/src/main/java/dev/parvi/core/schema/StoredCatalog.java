@@ -9,6 +9,7 @@ import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.RpcCatalog;
 import dev.parvi.protobuf.SchemaCatalog;
+import dev.parvi.protobuf.schema.EventSchemas;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Copies what a store knows about its releases to an export, and back. Throws {@link UnusableStore} if the store does not respond. */
 public final class StoredCatalog {
@@ -42,6 +44,18 @@ public final class StoredCatalog {
                         StoredConsumers.read(store),
                         (header, consumers) ->
                                 header.setConsumers(consumers.message()).build());
+    }
+
+    /** Returns the entity types that nodes have served. */
+    public static List<String> typesIn(ExportHeader catalog) {
+        return Stream.concat(
+                        catalog.getSchemas().getSchemasList().stream()
+                                .filter(schema -> !EventSchemas.isOfState(schema))
+                                .map(EventSchema::getEntityType),
+                        catalog.getConsumers().getConsumersList().stream().map(DeclaredConsumer::getEntityType))
+                .filter(type -> !type.isEmpty())
+                .distinct()
+                .toList();
     }
 
     /** Adds the catalog of an export. The target keeps the entries that it has, because its nodes have compared their code with them. */

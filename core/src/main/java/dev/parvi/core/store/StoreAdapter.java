@@ -134,8 +134,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
         var slices = new Slices(Workers.firstSlice(worker), Workers.lastSlice(worker));
         if (RestoredFeed.owns(cursor)) return RestoredFeed.read(this, slices, cursor, max);
-        return store.feed(slices, EntityName.prefixOf(entityType), cursor, max)
-                .thenApply(StoreAdapter::page)
+        var prefix = EntityName.prefixOf(entityType);
+        var page = FeedAfterImport.owns(cursor)
+                ? FeedAfterImport.read(store, slices, prefix, cursor, max)
+                : store.feed(slices, prefix, cursor, max);
+        return page.thenApply(StoreAdapter::page)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure.getCause() instanceof LostCursor lost ? new CursorLost(lost.reason()) : failure));
     }
@@ -172,7 +175,9 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
 
     @Override
     public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
-        return RestoredFeed.owns(cursor) ? CompletableFuture.completedFuture(0L) : store.nextInFeed(entity, cursor);
+        return RestoredFeed.owns(cursor) || FeedAfterImport.owns(cursor)
+                ? CompletableFuture.completedFuture(0L)
+                : store.nextInFeed(entity, cursor);
     }
 
     @Override

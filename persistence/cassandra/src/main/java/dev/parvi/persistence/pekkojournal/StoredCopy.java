@@ -1,6 +1,7 @@
 package dev.parvi.persistence.pekkojournal;
 
 import dev.parvi.core.copy.StoreRetries;
+import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * @param last the last of them, or an empty record
  */
 record StoredCopy(EventStore store, String entity, long imported, long head, JournalRecord last) {
-    static final String WRITER = "import:";
+    static final String WRITER = FeedAfterImport.JOURNAL_WRITER;
     private static final int PAGE = 200;
 
     /** Throws {@link NotImported} if the entity has another origin. */

@@ -3,7 +3,6 @@ package dev.parvi.persistence.pekkojournal;
 import dev.parvi.core.copy.ImportGuards;
 import dev.parvi.core.copy.RoleChanges;
 import dev.parvi.core.copy.StoreRetries;
-import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.EntityName;
@@ -75,7 +74,7 @@ final class UnfinishedImport {
                 .filter(type -> !type.isEmpty() && StoreRetries.get(() -> new Positions(logs).isImported(type)))
                 .sorted()
                 .toList();
-        for (var type : types) StoreRetries.get(() -> ImportMarks.finish(logs, type));
+        for (var type : types) guards.finishJournal(type);
         var rest = prefixes().stream().filter(each -> !covered.contains(each)).toList();
         role = RoleChanges.store(
                 store,

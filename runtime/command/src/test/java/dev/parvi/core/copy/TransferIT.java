@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.parvi.core.inspection.Verification;
+import dev.parvi.core.positions.ImportMarks;
+import dev.parvi.core.store.FeedAfterImport;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +34,11 @@ final class TransferIT {
                 var postgres = postgres();
                 var last = Stores.file(folder.resolve("last.db"))) {
             Stores.fill(file);
+            importJournal(file);
             move(file, postgres, "1");
             move(postgres, last, "2");
+            assertEndOfImport(postgres);
+            assertEndOfImport(last);
             assertThat(Stores.differences(file, last)).isEmpty();
         }
     }
@@ -51,14 +58,41 @@ final class TransferIT {
                         "cassandra.bucket-events-max = 500"));
                 var last = Stores.file(folder.resolve("last.db"))) {
             Stores.fill(file);
+            importJournal(file);
             move(file, cassandra, "1");
             move(cassandra, last, "2");
+            assertEndOfImport(cassandra);
+            assertEndOfImport(last);
             assertThat(Stores.differences(file, last)).isEmpty();
             new Verification(cassandra, "", true, Progress.silent(), finding -> {
                         throw new AssertionError(finding);
                     })
                     .run();
         }
+    }
+
+    private static void importJournal(EventStore store) {
+        var guards = new ImportGuards(store);
+        guards.beforeAppend("wallet/a");
+        Stores.append(store, "wallet/a", FeedAfterImport.JOURNAL_WRITER + "a", 20, 10);
+        guards.finishJournal("wallet");
+        Stores.append(store, "wallet/a", "node", 2, 10);
+    }
+
+    private static void assertEndOfImport(EventStore copy) {
+        var logs = new StoreAdapter(copy);
+        var state = ImportMarks.read(logs, "wallet").join();
+        var revisions = new ArrayList<Long>();
+        var cursor = state.mark().getEnd();
+        // The second end is reached with the store's own cursor.
+        for (var ends = 0; ends < 2; ) {
+            var page = logs.feed(logs.workerOf("wallet/a"), "wallet", cursor, 7).join();
+            page.events().forEach(event -> revisions.add(event.revision()));
+            cursor = page.next();
+            if (page.isLast()) ends++;
+        }
+        assertThat(state.isOpen()).isTrue();
+        assertThat(revisions).containsExactly(21L, 22L);
     }
 
     private static EventStore postgres() {

@@ -10,6 +10,7 @@ import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.persistence.pekkojournal.JournalEvent;
 import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.TestNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,9 +45,8 @@ final class MigrationScenario {
     @Test
     void an_application_moves_into_cassandra() throws Exception {
         try (var servers = CassandraServers.start(1, folder.resolve("ring"), progress -> {})) {
-            move(
-                    servers,
-                    Map.of("parvi.persistence.store", "cassandra://" + OldApplication.addressOf(servers) + "/wallets"));
+            var store = "cassandra://" + OldApplication.addressOf(servers) + "/wallets";
+            move(servers, Map.of("parvi.persistence.store", store), " --data copy");
         }
     }
 
@@ -61,7 +61,9 @@ final class MigrationScenario {
                             "parvi.persistence.store",
                             postgres.url(),
                             "parvi.persistence.postgres.password",
-                            PostgresServer.PASSWORD));
+                            PostgresServer.PASSWORD),
+                    " --store cassandra://" + OldApplication.addressOf(servers)
+                            + "/copy --set parvi.persistence.auto-migrate=on");
 
             var journal = journalOf(servers) + " --entities entities";
             assertThat(wrong.parvi("inspect " + journal).endsWith(6))
@@ -76,7 +78,8 @@ final class MigrationScenario {
         return "cassandra://" + OldApplication.addressOf(servers) + "/pekko";
     }
 
-    private void move(CassandraServers servers, Map<String, String> settings) throws Exception {
+    /** @param otherStore the options for a store that gets a copy before the consumers are reset */
+    private void move(CassandraServers servers, Map<String, String> settings, String otherStore) throws Exception {
         var journal = journalOf(servers);
         var store = settings.entrySet().stream()
                 .map(each -> " --set " + each.getKey() + "=" + each.getValue())
@@ -85,7 +88,7 @@ final class MigrationScenario {
         var copy = "import --from-journal " + journal + options;
         var port = TestNode.freePort();
         var management = TestNode.freePort();
-        var run = "run --stop-with-parent --port " + port + " --management-port " + management + options;
+        var run = "run --stop-with-parent --port " + port + " --management-port " + management + " --entities entities";
         try (var project = new WalletProject(folder.resolve("project"), WalletMapping.class)) {
             Map<String, Long> balances;
             try (var old = OldApplication.on(servers, "pekko")) {
@@ -98,7 +101,7 @@ final class MigrationScenario {
                 project.parvi("store migrate" + store).endsWith(0);
                 kill(project.parvi(copy + " --live --set parvi.pekko-journal.parallelism=1"), settings);
                 project.parvi(copy + " --live").endsWith(0);
-                assertThat(project.parvi(run).endsWith(3)).contains("unfinished copy of a Pekko journal");
+                assertThat(project.parvi(run + store).endsWith(3)).contains("unfinished copy of a Pekko journal");
                 assertThat(project.parvi(copy).endsWith(6))
                         .contains("the application has stored events during this pass");
                 isStopped.set(true);
@@ -112,8 +115,30 @@ final class MigrationScenario {
             assertThat(project.parvi("compare " + journal + options).endsWith(7))
                     .contains("60  entities agree", " 0  entities differ", "no snapshot for wallet/young");
 
-            project.parvi(run);
-            serve(project, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management, balances);
+            var url = "http://127.0.0.1:" + port;
+            var managementUrl = "http://127.0.0.1:" + management;
+            var node = project.parvi(run + store);
+            requireBalances(url, managementUrl, balances);
+            // This payment precedes the choice, and must still get its receipt.
+            assertThat(TestNode.send("POST", url + "/wallet/young/pay", "{\"cents\":1}")
+                            .statusCode())
+                    .isEqualTo(200);
+            balances.put("young", 2L);
+            node.process().destroyForcibly();
+            node.endsWith(137);
+            project.parvi("export waiting.parvi" + store).endsWith(0);
+            node = project.parvi(run + store);
+            requireBalances(url, managementUrl, balances);
+            choose(project, url, managementUrl, balances);
+
+            node.process().destroyForcibly();
+            node.endsWith(137);
+            for (var consumer : List.of("ledger", "receipts"))
+                Files.delete(folder.resolve("project").resolve(consumer));
+            project.parvi("import waiting.parvi" + otherStore).endsWith(0);
+            project.parvi(run + otherStore);
+            requireBalances(url, managementUrl, balances);
+            choose(project, url, managementUrl, balances);
         }
     }
 
@@ -148,8 +173,7 @@ final class MigrationScenario {
         }
     }
 
-    private void serve(WalletProject project, String url, String management, Map<String, Long> balances)
-            throws Exception {
+    private static void requireBalances(String url, String management, Map<String, Long> balances) throws Exception {
         await().atMost(WAIT)
                 .ignoreExceptions()
                 .until(() -> TestNode.send("GET", management + "/ready", "").statusCode() == 200);
@@ -157,11 +181,10 @@ final class MigrationScenario {
             assertThat(TestNode.send("GET", url + "/wallet/" + wallet.getKey(), "")
                             .body())
                     .contains('"' + wallet.getValue().toString() + '"');
-        // This payment precedes the choice, and must still get its receipt.
-        assertThat(TestNode.send("POST", url + "/wallet/young/pay", "{\"cents\":1}")
-                        .statusCode())
-                .isEqualTo(200);
-        balances.put("young", 2L);
+    }
+
+    private void choose(WalletProject project, String url, String management, Map<String, Long> balances)
+            throws Exception {
         assertThat(project.parvi("consumers --node " + management).endsWith(0))
                 .contains("ledger --reset", "receipts --reset");
         assertThat(project.lines("ledger")).isEmpty();

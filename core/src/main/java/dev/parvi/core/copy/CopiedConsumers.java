@@ -1,0 +1,76 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.positions.ImportMarks;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.schema.StoredCatalog;
+import dev.parvi.core.store.FeedAfterImport;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.ConsumerCatalog;
+import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.ImportMark;
+import dev.parvi.protobuf.PendingImport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides which consumers of a complete copy run. Until then, the {@link ImportGuards} stop all of them. */
+public final class CopiedConsumers {
+    private CopiedConsumers() {}
+
+    /**
+     * Lets each consumer run or wait as it would in the source. Other consumers of the target stop. It can be repeated until the store is opened.
+     *
+     * @param catalog the catalog of the source
+     */
+    public static void release(EventStore target, ExportCut cut, ExportHeader catalog, String prefix) {
+        var released = new ArrayList<>(StoredCatalog.typesIn(catalog));
+        released.removeIf(type -> !isCopied(type, prefix));
+        var imports = cut.hasImports()
+                ? cut.getImports().getPendingList()
+                : new EarlierImports(target, cut, catalog).find(prefix);
+        for (var pending : imports) {
+            if (isCopied(pending.getEntityType(), prefix)) mark(target, pending);
+            if (pending.getStopsAll()) released.remove(pending.getEntityType());
+        }
+        if (!cut.getHasProgress()) return;
+        var positions = new Positions(new StoreAdapter(target));
+        var restored = catalog.getConsumers().getConsumersList().stream()
+                .filter(consumer -> !consumer.getEntityType().isEmpty())
+                .map(DeclaredConsumer::getName)
+                .toList();
+        for (var type : released) StoreRetries.get(() -> positions.continueAfterImport(type, restored));
+        // The types of the others are not known, so they belong only to a copy of the whole store.
+        if (prefix.isEmpty())
+            for (var consumer : others(catalog.getConsumers(), restored))
+                StoreRetries.get(() -> positions.stopIfNotCopied(consumer));
+    }
+
+    private static boolean isCopied(String type, String prefix) {
+        return EntityName.prefixOf(type).startsWith(prefix);
+    }
+
+    private static void mark(EventStore target, PendingImport pending) {
+        var mark = ImportMark.newBuilder();
+        if (pending.getHasEnd()) {
+            StoreRetries.get(() -> target.feedEnd().thenCompose(end -> target.awaitFeed()));
+            mark.setEnd(FeedAfterImport.start(pending.getServedUntilMillis()))
+                    .setServedUntilMillis(pending.getServedUntilMillis());
+        }
+        StoreRetries.get(() -> ImportMarks.open(new StoreAdapter(target), pending.getEntityType(), mark.build()));
+    }
+
+    /** Returns the consumers that are no longer deployed. No copy has their positions, because their backlogs grow without end. */
+    private static List<String> others(ConsumerCatalog catalog, List<String> restored) {
+        // A node would search for positions, and take these for missing consumers.
+        if (!catalog.getHasPositions()) return List.of();
+        return Stream.concat(
+                        catalog.getFormerList().stream(),
+                        catalog.getConsumersList().stream().map(DeclaredConsumer::getName))
+                .filter(name -> !restored.contains(name))
+                .toList();
+    }
+}
