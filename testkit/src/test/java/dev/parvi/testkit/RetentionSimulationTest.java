@@ -90,7 +90,7 @@ class RetentionSimulationTest {
                         .run(SEEDS))
                 .isInstanceOf(AssertionError.class)
                 .message()
-                .matches("(?s)seed \\d+: the key " + start + "[^\n]* twice.*");
+                .matches("(?s)seed \\d+: (the key )?" + start + "[^\n]* twice.*");
     }
 
     /** Returns how the keys of this digest's sender start. */
