@@ -75,6 +75,8 @@
     <restate.version>2.4.0</restate.version>
     <cassandra.version>5.0.9</cassandra.version>
     <kafka.version>4.4.0</kafka.version>
+    <!-- Newer than that of the Kafka client, which has CVE-2026-90559. -->
+    <snappy.version>1.1.10.12</snappy.version>
     <asm.version>9.11.1</asm.version>
     <!-- Older than 3.51.3 loses committed pages; SqliteSchema refuses it. -->
     <sqlite.version>3.53.4.0</sqlite.version>
@@ -85,7 +87,8 @@
     <!-- Newer than that of protobuf-java-util. -->
     <gson.version>2.13.2</gson.version>
     <swagger.ui.version>5.34.1</swagger.ui.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- 10.26.5 introduced CVE-2026-22028. Raise it only to 10.28.2 or newer. -->
+    <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
     <jib.version>0.28.1</jib.version>
     <helm.java.version>0.0.21</helm.java.version>
