@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # These two run the long tests instead.
+  # These two run the long tests and the scan for advisories instead.
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
@@ -83,6 +83,30 @@ jobs:
         with:
           name: reports-${{ matrix.part }}-jdk-${{ matrix.jdk }}
           path: "**/target/*-reports"
+
+  advisories:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: micromamba create -q -y -p "$RUNNER_TEMP/scanner" -c conda-forge osv-scanner=2
+      - run: ./mvnw -B -ntp package -pl runtime/distribution -am -Dmaven.test.skip
+      # The advisories of a WebJar are filed under the name of its npm package.
+      - name: Scan the bill of materials
+        run: |
+          jq '.components[].purl |= sub("^pkg:maven/org[.](webjars([.]npm)?|mvnpm)/"; "pkg:npm/")' \
+            runtime/distribution/target/bom.json >"$RUNNER_TEMP/bom.json"
+          "$RUNNER_TEMP/scanner/bin/osv-scanner" scan source --lockfile "$RUNNER_TEMP/bom.json"
 
   # The test command of the README, as a user other than root.
   quick:
