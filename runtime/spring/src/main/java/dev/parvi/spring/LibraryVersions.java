@@ -9,15 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refuses libraries that are too old for the features in use. Spring Boot's dependency management overrides the versions that Parvi asks
  * for, and some of the resulting errors would only appear in a background thread.
  */
 final class LibraryVersions {
+    private static final Logger LOG = LoggerFactory.getLogger(LibraryVersions.class);
+
     /** The compiler copies these constants, so they are those of Parvi's build. */
     private static final String PROTOBUF_MIN =
             RuntimeVersion.OSS_MAJOR + "." + RuntimeVersion.OSS_MINOR + "." + RuntimeVersion.OSS_PATCH;
+
+    /** The version of Parvi's build. The oldest clients that are accepted have a known fault. */
+    private static final String KAFKA_ADVISED = "4.4.0";
 
     private final ClassLoader loader;
     private final List<Library> used = new ArrayList<>();
@@ -38,6 +45,12 @@ final class LibraryVersions {
         if (isSet(settings, "parvi.metrics.endpoint"))
             versions.add("opentelemetry", "1.50.0", "io/opentelemetry/sdk/common/version.properties", "sdk.version");
         refuse(versions.used.stream().filter(Library::isTooOld).toList());
+        for (var library : versions.used)
+            if (library.name.equals("kafka") && library.found.matches("4\\.1\\.[01]"))
+                LOG.warn(
+                        "The Kafka client {} can send a record to the wrong topic (CVE-2026-35554). Set {}.",
+                        library.found,
+                        library.property());
     }
 
     private static boolean isSet(Map<String, Object> settings, String key) {
@@ -48,8 +61,8 @@ final class LibraryVersions {
         if (old.isEmpty()) return;
         throw new SetupFailure(
                 old.stream()
-                        .map(each -> "Parvi needs " + each.name + " " + each.min + " or newer, but the class path has "
-                                + each.found + ".")
+                        .map(each -> "Parvi needs " + each.name + " " + each.advised()
+                                + " or newer, but the class path has " + each.found + ".")
                         .collect(Collectors.joining(" ")),
                 "Override the version that Spring Boot manages, in the <properties> of the POM or with ext[...] in Gradle: "
                         + old.stream().map(Library::property).collect(Collectors.joining(" ")));
@@ -85,8 +98,12 @@ final class LibraryVersions {
             return Version.parse(found).compareTo(Version.parse(min)) < 0;
         }
 
+        String advised() {
+            return name.equals("kafka") ? KAFKA_ADVISED : min;
+        }
+
         String property() {
-            return "<" + name + ".version>" + min + "</" + name + ".version>";
+            return "<" + name + ".version>" + advised() + "</" + name + ".version>";
         }
     }
 }

@@ -10,6 +10,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,10 +42,20 @@ final class LibrariesTest {
                     .hasMessageContainingAll(
                             "has 3.49.1.0",
                             "<sqlite-jdbc.version>3.51.3.0</sqlite-jdbc.version>",
-                            "<kafka.version>4.1.0</kafka.version>",
+                            "<kafka.version>" + AppInfoParser.getVersion() + "</kafka.version>",
                             "<opentelemetry.version>1.50.0</opentelemetry.version>");
             assertThatCode(() -> LibraryVersions.require(Map.of("parvi.persistence.store", "postgres://db/a"), loader))
                     .doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void a_kafka_client_that_misroutes_records_starts_with_a_warning() throws IOException {
+        write("kafka/kafka-version.properties", "version=4.1.0");
+        try (var loader = folderFirst();
+                var log = new CapturedWarnings(LibraryVersions.class)) {
+            LibraryVersions.require(ALL_FEATURES, loader);
+            assertThat(log.lines()).singleElement().asString().contains("4.1.0 can send a record to the wrong topic");
         }
     }
 
