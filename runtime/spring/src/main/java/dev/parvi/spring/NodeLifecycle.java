@@ -52,7 +52,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
         var builder = ParviNode.builder().settings(environment.values()).environment(environment.unknownVariables());
         ProxiedBeans.entities(context).forEach(builder::entity);
         ProxiedBeans.consumers(context).forEach(builder::consumer);
-        handlers().forEach(builder::handler);
+        handlers().forEach((name, handler) -> builder.handler(name, GuardedProxy.of(handler)));
         starting = new CompletableFuture<>();
         try {
             onStarted(builder.start());

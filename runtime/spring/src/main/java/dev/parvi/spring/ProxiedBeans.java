@@ -4,17 +4,13 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -63,21 +59,10 @@ final class ProxiedBeans implements MergedBeanDefinitionPostProcessor {
         return AopProxyUtils.getSingletonTarget(entity) instanceof Entity<?, ?> target ? target : entity;
     }
 
-    /**
-     * Makes aspects such as {@code @Transactional} apply to the methods for events. The generated {@code accept} calls these methods. It is
-     * final, but its bridge method is not, so a proxy would pass the call to its target, whose calls to itself no aspect sees.
-     */
     private static EventConsumer<?> withAspects(EventConsumer<?> consumer) {
-        if (!(consumer instanceof Advised proxy)) return consumer;
-        ReflectionUtils.doWithMethods(AopProxyUtils.ultimateTargetClass(consumer), ProxiedBeans::refuseAsync);
-        MethodInterceptor stayInProxy =
-                call -> Modifier.isFinal(call.getMethod().getModifiers())
-                        ? AopUtils.invokeJoinpointUsingReflection(consumer, call.getMethod(), call.getArguments())
-                        : call.proceed();
-        var advisor = new NameMatchMethodPointcutAdvisor(stayInProxy);
-        advisor.setMappedName("accept");
-        proxy.addAdvisor(0, advisor);
-        return consumer;
+        if (consumer instanceof Advised)
+            ReflectionUtils.doWithMethods(AopProxyUtils.ultimateTargetClass(consumer), ProxiedBeans::refuseAsync);
+        return (EventConsumer<?>) GuardedProxy.of(consumer);
     }
 
     private static void refuseAsync(Method method) {
