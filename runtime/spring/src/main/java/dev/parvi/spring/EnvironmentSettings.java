@@ -194,7 +194,7 @@ final class EnvironmentSettings {
     }
 
     /** Variables and system properties also belong to other programs, as {@code PARVI_JAVA_OPTS} does. */
-    private static boolean isShared(ConfigurationPropertySource source) {
+    static boolean isShared(ConfigurationPropertySource source) {
         return source.getUnderlyingSource() instanceof PropertySource<?> properties
                 && (properties instanceof SystemEnvironmentPropertySource
                         || properties.getName().equals(SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));

@@ -37,6 +37,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     private static final Health STARTING = new Health(true, false, "the node has not started yet");
 
     private final ApplicationContext context;
+    private final TestIsolation isolation;
     private volatile @Nullable ParviNode node;
     private volatile boolean isRunning;
     /** Incomplete only while the node starts. */
@@ -44,12 +45,15 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
 
     NodeLifecycle(ApplicationContext context) {
         this.context = context;
+        this.isolation = new TestIsolation(context);
     }
 
     @Override
     public void start() {
         var environment = EnvironmentSettings.of(context.getEnvironment());
-        var builder = ParviNode.builder().settings(environment.values()).environment(environment.unknownVariables());
+        var builder = ParviNode.builder()
+                .settings(isolation.apply(environment.values()))
+                .environment(environment.unknownVariables());
         ProxiedBeans.entities(context).forEach(builder::entity);
         ProxiedBeans.consumers(context).forEach(builder::consumer);
         handlers().forEach((name, handler) -> builder.handler(name, GuardedProxy.of(handler)));
@@ -94,6 +98,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     @Override
     public void destroy() {
         stop();
+        isolation.close();
     }
 
     @Override
