@@ -92,6 +92,7 @@ class PublicApiTest {
             "entity.InnerQueries",
             "entity.KeyTimes",
             "entity.Origin",
+            "entity.OutcomeKinds",
             "entity.OutcomeRecords",
             "entity.OwnEvents",
             "spring.StoppedApplication");
