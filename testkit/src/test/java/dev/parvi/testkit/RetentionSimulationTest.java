@@ -85,12 +85,12 @@ class RetentionSimulationTest {
             }
         };
 
-        assertThatThrownBy(() -> Purses.withUntimedKeys()
+        assertThatThrownBy(() -> Purses.repeatingKeys()
                         .breaking(parts -> parts.decorateStores(broken, broken))
                         .run(SEEDS))
                 .isInstanceOf(AssertionError.class)
                 .message()
-                .matches("(?s)seed \\d+: (the key )?" + start + "[^\n]* twice.*");
+                .matches("(?s)seed \\d+: the key " + start + "[^\n]* twice.*");
     }
 
     /** Returns how the keys of this digest's sender start. */

@@ -261,16 +261,19 @@ public final class TurnRunner {
                 .setRejection(Calls.rejected(ProcessCall.newBuilder(), rejection == null ? CANCELLED : rejection)
                         .getRejection())
                 .setTimeMillis(
-                        isBug || journal.isAbandoned() || mayBeCancelledWithinTurn() ? start.host().tick().millis() : start.millis()));
+                        isBug || journal.isAbandoned() || mayBeCancelledWithinTurn()
+                                ? start.host().tick().millis()
+                                : start.millis()));
         end.setStatus(recorded.getStatus()).setResult(ProcessCall.newBuilder().setRejection(recorded.getRejection()));
     }
 
     /** The compensations must not get a time from before their cancellation. */
-private boolean mayBeCancelledWithinTurn() {
-return journal.isCancelled() && !StoredCalls.eventIn(start.event()).getContinued().getCall().getCancelled();
-}
+    private boolean mayBeCancelledWithinTurn() {
+        return journal.isCancelled()
+                && !StoredCalls.eventIn(start.event()).getContinued().getCall().getCancelled();
+    }
 
-/** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
+    /** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
     private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
         if (failure instanceof StepFailed)
             return Rejection.of(

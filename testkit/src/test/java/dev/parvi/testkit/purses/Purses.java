@@ -27,10 +27,12 @@ public final class Purses {
 
     /** Its clients, a receiver of webhooks and a consumer send the same few keys without a time, long after their outcomes are removed. */
     public static Simulation withUntimedKeys() {
-        return Simulation.of(new Purse())
-                .with(new Welcoming())
-                .clients(Purses::repeat)
-                .invariant(Purses::requireOnce);
+        return repeatingKeys().invariant(Purses::requireOnce);
+    }
+
+    /** Has no invariant, so that only the checks of the simulation judge it. */
+    public static Simulation repeatingKeys() {
+        return Simulation.of(new Purse()).with(new Welcoming()).clients(Purses::repeat);
     }
 
     private static void repeat(EntityClient client, RandomGenerator random) {
