@@ -58,11 +58,10 @@ class InternalsTest {
             entry("Member", "Parvi: a fault that the simulation has injected"),
             entry("NeedlessLines", "Pekko: drops warnings that need no action"),
             entry("Operator", "Parvi: a fault that the simulation has injected"),
+            entry("OutcomeKinds", "Parvi: the rejections of release 6 have no kind"),
             entry("PekkoServer", "Pekko: a request has too many headers"),
-            entry("ProcessCommands", "Parvi: the rejection for a removed process"),
             entry("Removals", "Parvi: a fault that the simulation has injected"),
             entry("Requests", "Cassandra: a role may only read"),
-            entry("RetryPolicy", "Parvi: a rejection comes from one of its limits"),
             entry("TlsErrors", "JDK: explains a wrong host name, and a port without TLS"),
             entry("WebhookSender", "JDK: a response with the status 204 has a length"),
             entry("Withheld", "Parvi: earlier releases stored the reason of a hold only as text"));
@@ -81,7 +80,7 @@ class InternalsTest {
             TEXT + "\\)*" + SEARCH,
             // An expression with a word or a quotation mark in it, unlike one that only replaces control characters.
             TEXT + "\\)*\\s*\\.replace(?:First|All)\\(\"[^\"]*(?: \\w+ |')",
-            TEXT + "\\)*\\s*\\.equals\\((?:\"|[\\w.]*\\b[A-Z_]+\\))",
+            TEXT + "\\)*\\s*\\.equals\\((?:\"|[\\w.]*\\b[A-Z_]+(?:\\.message\\(\\))?\\))",
             "(?:\"|\\b[A-Z_]+)\\.(?:equals|matcher)\\([\\w.()]*" + TEXT));
     private static final Pattern VARIABLE = Pattern.compile("(\\w+) =[^;{]*\\bgetMessage\\(\\)");
 
