@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The systems around an {@link Application}, and the parts of Parvi that a test of the simulation has broken. It must not change during a run. */
 public final class Surroundings {
@@ -48,7 +49,7 @@ public final class Surroundings {
     private BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
     private BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities = ProcessEntity::ownedBy;
     private Consumer<EventLoop> onSeed = loop -> {};
-    private Optional<Consumer<ProcessConsole>> processOperator = Optional.empty();
+    private @Nullable Consumer<ProcessConsole> processOperator;
     private Consumer<LostCommands.Pair> onCopy = stores -> {};
 
     public void addProvider(KeyedCalls provider) {
@@ -120,7 +121,7 @@ public final class Surroundings {
 
     /** Leaves held processes to a test. It gets the console of each cluster. */
     public void operateProcesses(Consumer<ProcessConsole> operator) {
-        processOperator = Optional.of(operator);
+        processOperator = operator;
     }
 
     /** Adds a last step to each restore of a backup. */
@@ -198,7 +199,7 @@ public final class Surroundings {
     }
 
     public Optional<Consumer<ProcessConsole>> processOperator() {
-        return processOperator;
+        return Optional.ofNullable(processOperator);
     }
 
     public Consumer<EventLoop> onSeed() {
