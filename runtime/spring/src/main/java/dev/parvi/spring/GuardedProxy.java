@@ -13,6 +13,7 @@ import org.springframework.aop.framework.AdvisedSupport;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cglib.proxy.Factory;
 import org.springframework.util.ReflectionUtils;
@@ -88,7 +89,11 @@ final class GuardedProxy {
 
     /** The invocation that one aspect gets. It keeps its place in the chain, and the clones that the aspect makes share its guard. */
     private static final class GuardedInvocation extends ReflectiveMethodInvocation {
+        /** The attribute in which Spring keeps the join point of advice such as {@code @Before}, with the arguments of its first use. */
+        private static final String JOIN_POINT = "org.aspectj.lang.JoinPoint";
+
         private AspectGuard guard;
+        private boolean hasEnteredAspect;
 
         GuardedInvocation(
                 Object proxy,
@@ -103,6 +108,10 @@ final class GuardedProxy {
 
         @Override
         public @Nullable Object proceed() throws Throwable {
+            if (!hasEnteredAspect) {
+                hasEnteredAspect = true;
+                return super.proceed();
+            }
             var copy = getArguments().clone();
             var last = copy.length - 1;
             return guard.proceed(copy[last], context -> {
@@ -116,9 +125,16 @@ final class GuardedProxy {
             return ((GuardedInvocation) invocableClone(given)).advance();
         }
 
+        /** Advice without a parameter for the invocation uses the exposed one. That must be this one, or its context would pass by the guards. */
         private @Nullable Object advance() throws Throwable {
             guard = AspectGuard.of(getMethod());
-            return guard.around(super::proceed);
+            hasEnteredAspect = false;
+            setUserAttribute(JOIN_POINT, null);
+            try {
+                return guard.around(() -> ExposeInvocationInterceptor.INSTANCE.invoke(this));
+            } finally {
+                setUserAttribute(JOIN_POINT, null);
+            }
         }
 
         @Override

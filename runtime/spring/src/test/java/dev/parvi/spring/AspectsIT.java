@@ -37,9 +37,11 @@ import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.aspectj.lang.JoinPoint;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
 import org.aspectj.lang.annotation.Aspect;
+import org.aspectj.lang.annotation.Before;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +71,7 @@ final class AspectsIT {
     private static volatile MethodInterceptor outer = MethodInvocation::proceed;
     private static volatile MethodInterceptor inner = MethodInvocation::proceed;
     private static volatile Consumer<EventContext> body = context -> {};
+    private static volatile Consumer<EventContext> before = context -> {};
     private static ConfigurableApplicationContext application;
     private static EntityClient entities;
 
@@ -93,6 +96,7 @@ final class AspectsIT {
     void retryWithFallback() {
         RUNS.set(0);
         FALLBACKS.set(0);
+        before = context -> {};
         outer = AspectsIT::retry;
         inner = MethodInvocation::proceed;
         body = context -> {
@@ -121,6 +125,14 @@ final class AspectsIT {
         assertThat(paidBy("plain")).isZero();
         assertThat(RUNS).hasValue(3);
         assertThat(FALLBACKS).hasValue(1);
+    }
+
+    @Test
+    void advice_within_a_retry_sends_its_command_once() {
+        before = context -> pay(context, 10);
+        body = context -> failOnce();
+
+        assertThat(paidBy("scoped")).isEqualTo(10);
     }
 
     @Test
@@ -422,6 +434,12 @@ final class AspectsIT {
 
     @Aspect
     static class Repeater {
+        @Before("@annotation(dev.parvi.spring.AspectsIT.Repeated)")
+        void prepare(JoinPoint call) {
+            var context = (EventContext) call.getArgs()[1];
+            if (context.id().startsWith("scoped")) before.accept(context);
+        }
+
         @Around(value = "@annotation(repeated)", argNames = "call,repeated")
         Object repeat(ProceedingJoinPoint call, Repeated repeated) throws Throwable {
             try {
