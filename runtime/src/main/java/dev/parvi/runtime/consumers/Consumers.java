@@ -41,9 +41,14 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /** Runs the workers of all consumers that belong to this node. */
 public final class Consumers {
+    /** Marks a warning that an operator must act on one by one, so that a count of similar ones would not do. */
+    public static final Marker NEVER_SUPPRESSED = MarkerFactory.getMarker("parvi-never-suppressed");
+
     /** The cluster role of a node that asks for 16 workers. Workers are divided only while all members have it. */
     public static final String DIVISION_ROLE = "divided-workers";
 

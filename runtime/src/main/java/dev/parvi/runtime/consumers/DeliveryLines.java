@@ -100,7 +100,7 @@ class DeliveryLines implements WorkerHost.Observer {
     @Override
     public void onUnsettled(String sentence) {
         metrics.onUnsettled();
-        LOG.warn("The process {}", sentence.replaceAll("\\p{Cntrl}", "?"));
+        LOG.warn(Consumers.NEVER_SUPPRESSED, "The process {}", sentence.replaceAll("\\p{Cntrl}", "?"));
     }
 
     @Override

@@ -94,15 +94,22 @@ public final class ProcessAdmin {
 
     private ProcessView.Builder view(String entity, CommandOutcome outcome, Map<String, HeldView> held) {
         var view = ProcessView.newBuilder().setEntity(entity).setHeld(held.containsKey(entity));
-        if (outcome instanceof CommandOutcome.Completed completed && completed.reply() instanceof ProcessInfo info)
+        var info = ProcessInfo.getDefaultInstance();
+        if (outcome instanceof CommandOutcome.Completed completed) {
+            info = (ProcessInfo) completed.reply();
             view.setStartedAt(info.getStartedAt())
                     .setDetail(detail(info))
                     .setCustomStatus(statusOf(EntityName.parse(entity).type(), info));
-        else view.setDetail("does not answer: " + ((Throwable) outcome).getMessage());
+        } else view.setDetail("does not answer: " + ((Throwable) outcome).getMessage());
         var hold = held.get(entity);
-        return hold == null
-                ? view
-                : view.setDetail("is held: " + hold.getFailure()).setAdvice(HoldAdvice.of(hold.getReason(), entity));
+        if (hold != null)
+            view.setDetail("is held: " + hold.getFailure()).setAdvice(HoldAdvice.of(hold.getReason(), entity));
+        if (hold != null && info.getCancelRequested() && info.getStatus() == ProcessInfo.Status.RUNNING)
+            view.setDetail(
+                    view.getDetail() + "; its cancellation is stored, so even forced code begins only compensations");
+        if (info.getUnsettledTotal() > 0)
+            view.setDetail(view.getDetail() + "; unsettled effects: " + info.getUnsettledTotal());
+        return view;
     }
 
     private String statusOf(String type, ProcessInfo info) {

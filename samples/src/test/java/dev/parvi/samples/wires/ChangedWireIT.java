@@ -306,6 +306,7 @@ final class ChangedWireIT {
         assertThat(end("undo-waits")).isEqualTo(ProcessInfo.Status.CANCELLED);
         assertThat(keys).hasSize(1);
         assertThat(run(new ProcessesCommand(), "wire/undo-waits")).containsOnlyOnce("unsettled:");
+        assertThat(run(new ProcessesCommand(), "wire/undo-waits")).contains("; unsettled effects: 1");
     }
 
     @Test
@@ -426,6 +427,8 @@ final class ChangedWireIT {
         IN_USE.functions.put("unregistered", process -> process.sleep(Duration.ofDays(1)));
         run(new ProcessesCommand(), "wire/unregistered", "--cancel");
         awaitHold("unregistered", HoldReason.CODE_DIFFERS);
+        await().atMost(WAIT_MAX)
+                .until(() -> run(new ProcessesCommand(), "wire/unregistered").contains("its cancellation is stored"));
         run(new ProcessesCommand(), "wire/unregistered", "--force");
         awaitHold("unregistered", HoldReason.CODE_DIFFERS);
         IN_USE.functions.put("unregistered", reserve.andThen(Release::awaitApproval));

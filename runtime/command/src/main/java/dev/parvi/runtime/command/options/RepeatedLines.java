@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.parvi.runtime.consumers.Consumers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,7 @@ final class RepeatedLines extends TurboFilter {
         // A call without a text only asks whether the level is enabled.
         if (format == null
                 || format.equals(SUMMARY)
+                || Consumers.NEVER_SUPPRESSED.equals(marker)
                 || !level.isGreaterOrEqual(Level.WARN)
                 || !level.isGreaterOrEqual(logger.getEffectiveLevel())) return FilterReply.NEUTRAL;
         var message = MessageFormatter.arrayFormat(format, parameters);

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.parvi.runtime.consumers.Consumers;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,13 @@ class RepeatedLinesTest {
     void warnings_that_differ_in_numbers_are_of_the_same_kind() {
         for (var n = 0; n < 5; n++) log.warn("no answer, " + n + " messages wait");
         assertThat(written()).containsExactly("no answer, 0 messages wait");
+    }
+
+    @Test
+    void each_unsettled_effect_is_logged() {
+        for (var n = 0; n < 40; n++) log.warn(Consumers.NEVER_SUPPRESSED, "order/{} has an unsettled effect", n);
+
+        assertThat(written()).hasSize(40);
     }
 
     @Test
