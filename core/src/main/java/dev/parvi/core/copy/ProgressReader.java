@@ -16,6 +16,7 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedProgress;
 import dev.parvi.protobuf.ExportedTimer;
 import dev.parvi.protobuf.ExportedTimers;
+import dev.parvi.protobuf.ImportMark;
 import dev.parvi.protobuf.PendingImports;
 import dev.parvi.protobuf.RevisionRange;
 import dev.parvi.protobuf.TimersChanged;
@@ -67,6 +68,9 @@ final class ProgressReader {
     /** By type, as read before the positions. */
     private final Map<String, ImportMarks.State> imports = new TreeMap<>();
 
+    /** The marks of these imports, completed for the copy. */
+    private final Map<String, ImportMark> marks = new TreeMap<>();
+
     private PendingImports writtenImports = PendingImports.getDefaultInstance();
 
     /** Each worker takes several reads, so the threads read many at once. The blocks of different workers may have any order. */
@@ -88,6 +92,7 @@ final class ProgressReader {
         for (var n = 0; n < types.size(); n++) {
             if (states.get(n).equals(imports.put(types.get(n), states.get(n)))) continue;
             hasChanged = true;
+            marks.remove(types.get(n));
             sourcesOf(types.get(n)).forEach(source -> source.isRequired = true);
         }
         return hasChanged;
@@ -101,12 +106,13 @@ final class ProgressReader {
     PendingImports writeImports() {
         var all = PendingImports.newBuilder();
         imports.forEach((type, state) -> {
-            if (state.isOpen() || state.hasEnd() && sourcesOf(type).anyMatch(source -> source.waits))
-                all.addPendingBuilder()
-                        .setEntityType(type)
-                        .setStopsAll(state.isOpen())
-                        .setHasEnd(state.hasEnd())
-                        .setServedUntilMillis(state.mark().getServedUntilMillis());
+            if (!state.isOpen() && !(state.hasEnd() && sourcesOf(type).anyMatch(source -> source.waits))) return;
+            var mark = marks.computeIfAbsent(type, first -> ImportGuards.completed(store, type, state.mark()));
+            all.addPendingBuilder()
+                    .setEntityType(type)
+                    .setStopsAll(state.isOpen())
+                    .setHasEnd(!mark.getEnd().isEmpty())
+                    .setServedUntilMillis(mark.getServedUntilMillis());
         });
         // Earlier releases fail at this block. It also makes a backup store the cut.
         for (var pending : all.getPendingList())

@@ -2,6 +2,7 @@ package dev.parvi.core.positions;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
@@ -160,15 +161,19 @@ public final class Positions {
                 .thenCompose(cursor -> changeAll(
                         consumer,
                         position -> ConsumerPosition.newBuilder()
-                                .setCursor(
-                                        !endOfImport.isEmpty()
-                                                        && position.getStopped().equals(IMPORTED)
-                                                ? endOfImport
-                                                : cursor)
+                                .setCursor(waitsAt(endOfImport, position) ? endOfImport : cursor)
                                 .addAllRefused(position.getRefusedList())
                                 // Events after the end may have been delivered early meanwhile.
                                 .putAllAhead(toEnd ? position.getAheadMap() : Map.of())
                                 .build()));
+    }
+
+    /** Release 6 cannot read the end of an import in a copy, and stops a consumer that it has moved there. */
+    private static boolean waitsAt(String endOfImport, ConsumerPosition position) {
+        return !endOfImport.isEmpty() && position.getStopped().equals(IMPORTED)
+                || FeedAfterImport.owns(endOfImport)
+                        && !position.getStopped().isEmpty()
+                        && position.getCursor().equals(endOfImport);
     }
 
     /** Records that entities of this type are about to be imported. */

@@ -36,7 +36,7 @@ public final class FeedAfterImport {
         return writer.startsWith(JOURNAL_WRITER);
     }
 
-    static boolean owns(String cursor) {
+    public static boolean owns(String cursor) {
         return cursor.startsWith(PREFIX);
     }
 

@@ -17,7 +17,9 @@ import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.Promotion;
 import dev.parvi.core.copy.Standby;
 import dev.parvi.core.memory.InMemoryStore;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.FirstPositions;
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.schema.SchemaCheck;
@@ -30,6 +32,7 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ImportMark;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -286,6 +289,32 @@ class CopiedImportTest {
         promote(copy);
 
         assertThat(paid(run(copy.add("s", 1)))).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_import_by_release_6_also_ends_after_the_events_that_nodes_had_stored(Kind kind) throws IOException {
+        deployWithoutConsumers();
+        append("s-own", "node", 3);
+        append("s", FeedAfterImport.JOURNAL_WRITER, IMPORTED);
+        var mark = ImportMark.newBuilder().setEnd(source.events.feedEnd().join());
+        ImportMarks.open(source.store, "ledger", mark.build()).join();
+        source.pass(5);
+        append("s-own", "node", 1);
+
+        assertWaitsAndThenPays(copy(kind, source), "s-own/4");
+    }
+
+    @Test
+    void a_choice_at_which_release_6_has_stopped_can_be_repeated() throws IOException {
+        importJournal("s");
+        var copy = run(copy(Kind.EXPORT, source).add("s", 1));
+        copy.faults.put("feed", arguments -> CompletableFuture.failedFuture(new DeliveryStore.CursorLost("unknown")));
+        choose(copy, true).kill().faults.clear();
+        assertThat(copy.stored(CONSUMER))
+                .allMatch(position -> position.getStopped().contains("unknown"));
+
+        assertWaitsAndThenPays(copy, "s/21");
     }
 
     /** The files are exports by release 6 of a journal with 20 events, and of one later event unless no node has run. */
