@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +62,9 @@ class EarlierProcessesScenario {
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private final AtomicInteger trades = new AtomicInteger();
     private volatile boolean isOver;
+    /** All clients together would use up the processors, and starve a node that starts. */
+    private volatile int activeClients = CLIENTS;
+
     private Site site;
     private TradeProvider provider;
     private TradeCluster cluster;
@@ -117,7 +121,7 @@ class EarlierProcessesScenario {
     private void update(TestStore kind) throws Exception {
         var old = new ArrayList<>(List.of(startOld(LAST_RELEASE, kind), cluster.start(OLD), cluster.start(OLD)));
         old.forEach(Node::awaitReady);
-        for (var n = 0; n < CLIENTS; n++) clients.add(CompletableFuture.runAsync(this::trade, threads));
+        IntStream.range(0, CLIENTS).forEach(n -> clients.add(CompletableFuture.runAsync(() -> trade(n), threads)));
         awaitMoreTrades();
 
         var busy = provider.lastNode;
@@ -354,7 +358,9 @@ class EarlierProcessesScenario {
     }
 
     private Node add(Age age) throws IOException {
+        activeClients = 1;
         var node = cluster.start(age).awaitReady();
+        activeClients = CLIENTS;
         awaitMoreTrades();
         return node;
     }
@@ -368,8 +374,9 @@ class EarlierProcessesScenario {
         });
     }
 
-    private void trade() {
+    private void trade(int client) {
         while (!isOver) {
+            if (client >= activeClients) eventually().until(() -> client < activeClients);
             var number = trades.getAndIncrement();
             var id = "t" + number;
             var fate = Fate.of(number);
