@@ -175,7 +175,7 @@ final class CallJournal {
         this.calls = new CallList(state.getCallsList());
         this.visits = new CallList(state.getVisitsList());
         this.commands = state.getCommands();
-        this.compensations = new Compensations(start.isOverridden());
+        this.compensations = new Compensations(start.isOverridden(), Cancellation.followsHold(state));
         if (state.hasCustomStatus()) status.stored = state.getCustomStatus();
         if (start.isForced() && state.getHold().getReason() == HoldReason.CODE_DIFFERS)
             unstored.getInterventionBuilder()
@@ -208,6 +208,7 @@ final class CallJournal {
         call.setPart(part()).setOrdered(order instanceof Order.Fixed).setUndoesChild(code.undoesChild);
         if (part() > 0) return call;
         var position = position();
+        if (position.sinceLastCall > 0) call.setWithUndo(false);
         return call.setCompensations(position.total).setRegistered(position.sinceLastCall);
     }
 
@@ -256,7 +257,7 @@ final class CallJournal {
     }
 
     /** Returns whether a wait is only for the end of steps, and so part of their calls. */
-    private static boolean isJoin(ProcessCallOrBuilder call) {
+    static boolean isJoin(ProcessCallOrBuilder call) {
         return call.hasJoin() && call.getJoin().getMode() == ProcessJoin.Mode.ALL;
     }
 
@@ -267,21 +268,27 @@ final class CallJournal {
 
     /** Throws unless a new query or list may be read. Forced code reads after a cancellation too, to get to the recorded calls and their compensations. */
     void beginRead(ProcessCall.Builder call) {
-        begin(call, mode() == Mode.CANCELLED && lacksCallsOfFunction());
+        begin(call, mode() == Mode.CANCELLED && (lacksCallsOfFunction() || Cancellation.allowsReads(state)));
     }
 
     private void begin(ProcessCall.Builder call, boolean passesCancellation) {
         var isChild = call.getKind() == Kind.PROCESS;
         var mode = isChild ? Mode.LIVE : mode();
-        if (mode == Mode.CLOSED) throw endPart();
+        if (mode == Mode.CLOSED) throw endBefore(call);
         requireMet(Calls.describe(call.build()));
-        if (mode == Mode.CANCELLED && !passesCancellation) throw endPart();
+        if (mode == Mode.CANCELLED && !passesCancellation) throw endBefore(call);
         var factor = part() > 0 ? FOR_COMPENSATIONS : 1;
         if (!isChild && (passed.calls >= factor * CALLS_MAX && !isJoin(call) || passed.bytes >= factor * BYTES_MAX))
             throw guard.hold(new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "a process may have 10,000 calls, and 1 MiB with their replies; use forEach or continueWith"));
         if (effects.isRehearsal()) throw endPart();
+    }
+
+    private Stop endBefore(ProcessCall.Builder call) {
+        if (code.equals(Code.FUNCTION) && !isAbandoned() && !Compensations.isWait(call))
+            compensations.onStopBetweenWaits();
+        return endPart();
     }
 
     /** Returns whether the process waits for a child that it has started. It does so even in an abandoned part, to pass the cancellation on. */
@@ -560,8 +567,15 @@ final class CallJournal {
         order = Order.FIXED;
     }
 
+    /** Returns the visits of an open fan-out that forced code has not reached. It may still do so, and must then send them with the same keys. */
+    List<ProcessCall> postponedVisits() {
+        return start.wasForced() && calls.outstanding().anyMatch(ProcessCall::hasFanOut)
+                ? visits.outstanding().toList()
+                : List.of();
+    }
+
     void clearVisits() {
-        visits = new CallList(List.of());
+        visits = CallList.ofOptional(postponedVisits());
         unstored.setClearsVisits(true);
     }
 

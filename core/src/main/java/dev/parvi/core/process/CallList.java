@@ -58,6 +58,14 @@ final class CallList {
         }
     }
 
+    /** Returns a list of calls that must be stored again, and that the code may leave out. */
+    static CallList ofOptional(List<ProcessCall> calls) {
+        var list = new CallList(calls);
+        list.excuse(call -> true);
+        list.changed.set(0, calls.size());
+        return list;
+    }
+
     /** Returns the first call that has asked for the same and is not met yet, or null. */
     @Nullable
     ProcessCall find(ProcessCall asked) {

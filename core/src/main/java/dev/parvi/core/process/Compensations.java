@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class Compensations {
     private final Deque<Runnable> remaining = new ArrayDeque<>();
 
-    /** By place, the calls that the function has made. Empty unless the run is overridden. */
+    /** By place, the calls that the function has made. Empty unless the run is overridden, or was cancelled during a hold. */
     private final Map<Integer, Made> made = new HashMap<>();
 
     private final boolean isOverridden;
+    private final boolean isCancelledInHold;
     private final Position start = new Position(0, 0, 0, 0);
     private Position last = start;
     private int atLastCall;
     private int total;
+    private boolean isStoppedBetweenWaits;
 
     /** Counts only {@code onFailure}. An undo belongs to its call, and replaces no other compensation. */
     private int explicit;
@@ -59,7 +61,8 @@ final class Compensations {
      */
     record Dropped(List<Integer> undos, List<String> others) {}
 
-    Compensations(boolean isOverridden) {
+    Compensations(boolean isOverridden, boolean isCancelledInHold) {
+        this.isCancelledInHold = isCancelledInHold;
         this.isOverridden = isOverridden;
     }
 
@@ -100,12 +103,48 @@ final class Compensations {
     void onCall(int place, ProcessCallOrBuilder asked, Position position) {
         moveTo(position);
         atLastCall = asked.getCompensations();
-        if (isOverridden) made.put(place, new Made(position, atLastCall, asked.getWithUndo()));
+        if (isOverridden || isCancelledInHold) made.put(place, new Made(position, atLastCall, asked.getWithUndo()));
     }
 
     private void moveTo(Position next) {
         if (!next.equals(last)) last.explicitAfter = next.explicitBefore;
         last = next;
+    }
+
+    static boolean isWait(ProcessCallOrBuilder call) {
+        return switch (call.getKind()) {
+            case SLEEP, SIGNAL, PROCESS, TASKS -> true;
+            default -> false;
+        };
+    }
+
+    /** Notes that the function was stopped before a call that is no wait. */
+    void onStopBetweenWaits() {
+        isStoppedBetweenWaits = true;
+    }
+
+    /**
+     * Returns the effects since the last wait that nothing takes back, if a cancellation has stopped the function after them. Authors expect a
+     * cancellation at a wait: the last deposit of a transfer has no compensation, even if a mail follows it.
+     */
+    List<Integer> uncovered(List<ProcessCall> calls) {
+        var places = new ArrayList<Integer>();
+        if (!isCancelledInHold || !isStoppedBetweenWaits) return places;
+        var later = position();
+        var isCovered = false;
+        for (var place = calls.size() - 1; place >= 0; place--) {
+            var call = calls.get(place);
+            var now = made.get(place);
+            if (now == null || RunEffects.isOwnMarker(call) || !Calls.isCancellable(call) || call.getUndoes()) continue;
+            if (isWait(call) && !CallJournal.isJoin(call)) break;
+            if (call.getNumber() == 0
+                    && call.getKind() != ProcessCall.Kind.STEP
+                    && call.getKind() != ProcessCall.Kind.FAN_OUT) continue;
+            if (!now.position.equals(later)) isCovered = later.explicit > now.position.explicit;
+            later = now.position;
+            if (!isCovered && !now.hasUndo) places.add(place);
+        }
+        return places;
     }
 
     /** Compares the journal with a function that has failed. */
@@ -142,7 +181,8 @@ final class Compensations {
         var now = made.get(call.getPlace());
         var kept = Math.max(
                 earlier == null ? 0 : earlier.position.explicitAfter, now == null ? 0 : now.position.explicitBefore);
-        var hasUndo = call.getWithUndo() || now != null && now.hasUndo;
+        // Data of release 6 does not say whether the last compensation was an undo.
+        var hasUndo = call.hasWithUndo() ? call.getWithUndo() : now != null && now.hasUndo;
         return call.getRegistered() - (hasUndo ? 1 : 0) - kept;
     }
 }

@@ -228,7 +228,10 @@ final class ProcessLists {
                                 entity, name, new HashMap<>(), scope.keys().random(name + entity)))
                         .toList();
                 add(visitAll(group), call);
-                if (journal.visits().outstanding().anyMatch(left -> left.getNumber() > 0 && !left.hasRejection()))
+                if (journal.postponedVisits().isEmpty()
+                        && journal.visits()
+                                .outstanding()
+                                .anyMatch(left -> left.getNumber() > 0 && !left.hasRejection()))
                     call.setLeavesEffects(true);
                 call.getFanOutBuilder().setVisited(from + group.size());
                 if (journal.visits().all().stream().anyMatch(ProcessCall::getErasable)) call.setErasable(true);

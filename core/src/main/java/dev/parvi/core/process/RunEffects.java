@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Tracks which effects a run has taken, kept or undone, and marks all others at its end. Each replay finds this out again, so only the marks are
@@ -179,11 +180,14 @@ final class RunEffects {
                     results.put(call.getName(), call);
         var owed = journal.part() > 0 ? owedCompensations(calls) : new HashMap<String, UnsettledEffect>();
         if (start.isOverridden()) settleUndoneSteps(calls);
+        journal.compensations().uncovered(calls).forEach(settled::clear);
+        var unmet = journal.calls().outstanding().map(ProcessCall::getPlace).collect(Collectors.toSet());
         var hasChanged = !owed.isEmpty();
         for (var call : calls) {
             var effect = isOwnMarker(call)
                     ? Optional.ofNullable(owed.remove(call.getName()))
                     : settled.get(call.getPlace()) ? Optional.<UnsettledEffect>empty() : effectOf(call, results);
+            if (start.wasForced() && isSignal(call) && unmet.contains(call.getPlace())) effect = effect("", true);
             if (effect.isEmpty() && !call.hasUnsettled()) continue;
             var marked = call.toBuilder().clearUnsettled();
             effect.ifPresent(marked::setUnsettled);
@@ -194,6 +198,12 @@ final class RunEffects {
                 .setValue(ByteString.EMPTY)
                 .setUnsettled(effect)));
         if (hasChanged) journal.write(ProcessWrite.newBuilder());
+    }
+
+    private static boolean isSignal(ProcessCall call) {
+        return call.hasValue()
+                && (call.getKind() == ProcessCall.Kind.SIGNAL
+                        || !call.getSignal().isEmpty());
     }
 
     /** No call says what a compensation was meant to take back, so a marker carries its report. Returns the reports by the names of their markers. */

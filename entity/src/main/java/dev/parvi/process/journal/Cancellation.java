@@ -19,6 +19,16 @@ public final class Cancellation {
                 || state.getCancelRequested() && (ProcessEngine.of(state).isEarlier() || isInterrupted(state));
     }
 
+    /** Returns whether the cancellation has come during a hold, and so can stop the function between any two effects. */
+    public static boolean followsHold(ProcessState state) {
+        return state.hasCancelledInTurn() || isUnrecorded(state);
+    }
+
+    /** Returns whether the function may still read, because it may end or register a compensation before its next effect. The turn limits a loop of reads. */
+    public static boolean allowsReads(ProcessState state) {
+        return state.hasCancelledInTurn() ? state.getCancelledInTurn() == state.getTurn() : isUnrecorded(state);
+    }
+
     /** Returns whether the function is held, or has added no call since an operator has ended its hold. */
     static boolean isInterrupted(ProcessState state) {
         if (state.hasWait() || state.hasFailure() || ProcessEngine.of(state).isEarlier()) return false;

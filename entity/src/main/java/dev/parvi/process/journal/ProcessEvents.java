@@ -147,7 +147,7 @@ public final class ProcessEvents {
         }
         if (record.hasFailure()) state.setFailure(record.getFailure()).clearProgress();
         if (record.hasHold()) state.setHold(record.getHold());
-        if (record.getCancels()) state.setCancels(true);
+        if (record.getCancels() && !state.getCancels()) state.setCancels(true).setCancelledInTurn(state.getTurn());
         if (record.hasCustomStatus()) state.setCustomStatus(record.getCustomStatus());
         if (record.hasAttempt()) state.setAttempt(record.getAttempt());
         if (record.hasIntervention()) state.addInterventions(record.getIntervention());

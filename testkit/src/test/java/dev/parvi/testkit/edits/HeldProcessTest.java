@@ -55,6 +55,8 @@ final class HeldProcessTest extends SerialHost {
             query:a wait                          | query:b wait                          | force   |
             visit:a wait                          | wait                                  | force   | fan-out
             undone:a wait                         | wait                                  | force   |
+            step:a refund:a step:b wait           | step:a step:c charge:b wait reject    | force   | compensation
+            step:a wait                           | step:a                                | force   | signal
             step:a refund:a wait                  | step:a step:b refund:a wait           | abandon | compensation
             step:a refund:a wait                  | step:a step:b refund:a wait reject    | force   |
             step:a refund:a wait                  | step:a refund:a step:b wait reject    | force   |
@@ -177,6 +179,47 @@ final class HeldProcessTest extends SerialHost {
         assertThat(effects).containsExactly("a", "b");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pay:a refund:a pay:b query:a          | COMPLETED | a, b                     |
+            pay:b query:a refund:b pay:c          | CANCELLED | b, refund b              |
+            pay:a refund:a pay:b step:mail        | CANCELLED | a, b, refund a           | jar/b
+            pay:a pay:b refund:b pay:c            | CANCELLED | a, b, refund b           | jar/a
+            charge:a step:c pay:b pay:d           | CANCELLED | a, c, b, undo a          | c jar/b
+            undone:a pay:b refund:b pay:c         | CANCELLED | a, undo a, b, refund b   |
+            pay:b wait                            | CANCELLED | b                        |
+            pay:b refund:b poll:a                 | CANCELLED | b, refund b              |
+            """)
+    void a_cancellation_between_two_effects_lists_what_nothing_takes_back(
+            String function, Status end, String executed, String listed) {
+        failingJar = "b";
+        start(function);
+        failingJar = "";
+        send("Cancel");
+        resume(false);
+
+        assertThat(stateOf("e").getStatus()).isEqualTo(end);
+        assertThat(stateOf("e").getCallsCount()).isLessThan(200);
+        assertThat(String.join(", ", effects)).isEqualTo(executed);
+        assertThat(String.join(" ", unsettled())).isEqualTo(Objects.requireNonNullElse(listed, ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"visit-one:b visit:a", "visit-one:b wait visit:a"})
+    void a_forced_fan_out_before_an_open_one_repeats_none_of_its_visits(String second) {
+        failingJar = "y";
+        start("visit:a");
+        failingJar = "";
+        send("Nudge");
+        code = second;
+        resume(false);
+        resume(true);
+
+        assertThat(effects).containsExactly("a", "b", "a");
+        assertThat(stateOf("e").getStatus()).isEqualTo(Status.COMPLETED);
+        assertThat(unsettled()).isEmpty();
+    }
+
     @Test
     void forced_code_only_reads_after_a_cancellation() {
         holdWith("charge:a wait", "charge:b charge:a wait");
@@ -248,6 +291,10 @@ final class HeldProcessTest extends SerialHost {
             case "pay" -> JarClient.blocking(process).add(item, note(item, 0));
             case "query" -> JarClient.blocking(process).get(item, Empty.getDefaultInstance());
             case "visit" -> process.forEach(filled, id -> jars.add(id, note(item, 0)));
+            case "visit-one" -> process.forEach(filled.limit(1), id -> jars.add(id, note(item, 0)));
+            case "poll" -> {
+                while (true) interpret("query", item, process);
+            }
             case "visit-twice" ->
                 process.forEach(
                         filled, id -> jars.add(id, note(item, 0)).thenCompose(done -> jars.add(id, note(item, 0))));
@@ -294,7 +341,7 @@ final class HeldProcessTest extends SerialHost {
 
     private String shortNameOf(UnsettledEffect effect) {
         return effect.getKey().isEmpty()
-                ? effect.getWhat().replaceAll(".*(compensation|fan-out).*", "$1")
+                ? effect.getWhat().replaceAll(".*?(compensation|fan-out|signal).*", "$1")
                 : itemsByKey.getOrDefault(effect.getKey(), effect.getKey());
     }
 

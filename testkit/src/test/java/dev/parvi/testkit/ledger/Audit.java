@@ -115,6 +115,8 @@ final class Audit {
                 continue;
             }
             var others = new TreeMap<>(run.unsettled);
+            if (run.history.isCancelledInHold())
+                jars.keySet().stream().filter(this::stands).map(this::keyOf).forEach(others::remove);
             for (var entry : run.books)
                 if (jars.containsKey(entry.item()))
                     require(
@@ -201,7 +203,9 @@ final class Audit {
         if (entry.isChild() && entry.belief() == Belief.CANCELLED)
             require(stateOf(item).getUnsettledTotal() == 0, subject + " has unsettled effects");
         if (listed == null) return;
-        require(duty == Duty.REPORTED, subject + " is listed, but must be settled");
+        require(
+                duty == Duty.REPORTED || duty == Duty.STANDS && run.history.isCancelledInHold(),
+                subject + " is listed, but must be settled");
         require(entry.isChild() ? hasHappened : mayHaveEffect(listed.getKey()), subject + " is listed without reason");
         require(
                 listed.getSucceeded()

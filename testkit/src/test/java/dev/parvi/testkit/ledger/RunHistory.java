@@ -15,6 +15,7 @@ final class RunHistory {
     private final Set<String> cases;
     private final Set<String> promised = new HashSet<>();
     private boolean isStopped;
+    private boolean isCancelledInHold;
     private boolean isOverridden;
 
     RunHistory(String id, Set<String> cases) {
@@ -29,6 +30,7 @@ final class RunHistory {
     /** Throws if the function begins an effect although it was cancelled while it was held or waited. */
     void add(ProcessState before, ProcessState after) {
         if (before.getCancelRequested() && before.hasHold() && !isStopped) cases.add("cancelled while held");
+        isCancelledInHold |= after.hasCancelledInTurn();
         isStopped |= before.getCancelRequested() && (before.hasHold() || before.hasWait());
         var added = after.getCallsList().stream()
                 .skip(before.getCallsCount())
@@ -54,6 +56,11 @@ final class RunHistory {
     /** Returns whether some release had registered a compensation for the item when it began a later effect. */
     boolean hasPromisedRefund(String item) {
         return promised.contains(item);
+    }
+
+    /** Returns whether a cancellation may have stopped the function between two effects. */
+    boolean isCancelledInHold() {
+        return isCancelledInHold;
     }
 
     /** Returns whether an operator has forced or abandoned the run. */
