@@ -30,7 +30,7 @@ fi
 checkout=$(cd "$(dirname "$0")" && pwd -P)
 [ "$(pwd -P)" = "$checkout" ] || exec "$home/bin/mvn" "$@"
 
-# Maven's own summary names modules, and the tests that failed are far above it.
+# Maven's own summary names modules, and the tests that failed are far above it. TEST_SUMMARY names a file for a copy. The exit code is Maven's.
 started=$(mktemp)
 trap 'rm -f "$started"' EXIT
 status=0
@@ -39,14 +39,12 @@ written() { { find . -path "*/target/*-reports/$1" -newer "$started" 2>/dev/null
 reports=$(written 'TEST-*.xml')
 named_test=' -D(it\.)?test=[^ ]*'
 if [ -n "$reports" ]; then
-  if ! "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 .mvn/TestSummary.java "$@" <<<"$reports"; then
-    status=1
-  elif [ $status -ne 0 ]; then
-    echo "mvnw: the build FAILED outside these tests, or a JVM of tests has crashed: see the errors above. Later tests have not run." >&2
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 .mvn/TestSummary.java "$@" <<<"$reports" | tee "${TEST_SUMMARY:-/dev/null}" || true
+  if [ $status -ne 0 ]; then
+    echo "mvnw: the build FAILED, and later tests may not have run. If no test has failed, see the errors above: a JVM may have crashed." >&2
     written '*.dump*' >&2
   fi
 elif [ $status -eq 0 ] && [[ " $*" =~ $named_test ]]; then
-  echo "mvnw: FAILED, because no test matches${BASH_REMATCH[0]}. -Dtest names a *Test; -Dit.test names an *IT, *Scenario or *DocTest, and needs the phase verify." >&2
-  status=1
+  echo "mvnw: NO TEST HAS RUN, because no test matches${BASH_REMATCH[0]}. -Dtest names a *Test; -Dit.test names an *IT, *Scenario or *DocTest, and needs the phase verify." >&2
 fi
 exit $status

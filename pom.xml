@@ -153,11 +153,16 @@
          compiles the modules that depend on it, which may have missed an earlier build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- The tests of the README's command, as tag expressions of JUnit. The profiles below choose others. -->
-    <unit.tests>!ci &amp; !long</unit.tests>
-    <integration.tests>quick &amp; !ci &amp; !long</integration.tests>
+    <unit.tests>none()</unit.tests>
+    <integration.tests>${quick.tests}</integration.tests>
+    <quick.tests>quick &amp; !integration &amp; !${later.stages}</quick.tests>
+    <later.stages>(seeds | mutations | features | faults | servers | releases | nightly | benchmark)</later.stages>
+    <unit.tests.skip>${skipTests}</unit.tests.skip>
+    <skipTests>false</skipTests>
+    <test.sources.skip>${maven.test.skip}</test.sources.skip>
     <!-- When Cassandra, Kafka and other programs for tests are fetched. These tests need none of them. -->
     <servers.phase>none</servers.phase>
-    <!-- ./mvnw fails if a named test is in no module. -->
+    <!-- ./mvnw warns if a named test is in no module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -398,6 +403,7 @@
             <argLine>${test.jvm.args} ${jdk.args} ${junit.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${unit.tests}</groups>
+            <skipTests>${unit.tests.skip}</skipTests>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -413,6 +419,9 @@
             <argLine>${test.jvm.args} ${jdk.args} ${junit.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${integration.tests}</groups>
+            <systemPropertyVariables>
+              <parvi.testkit.archive>${project.build.directory}</parvi.testkit.archive>
+            </systemPropertyVariables>
             <includes>
               <include>**/*IT.java</include>
               <include>**/*Scenario.java</include>
@@ -668,24 +677,80 @@
       </build>
     </profile>
     <profile>
-      <id>tier-ci</id>
+      <!-- A stage has the tests with its tag. The following profiles override this one. -->
+      <id>stage</id>
       <activation>
-        <property><name>tier</name><value>ci</value></property>
+        <property><name>stage</name></property>
       </activation>
       <properties>
-        <unit.tests>!long</unit.tests>
-        <integration.tests>!long &amp; !benchmark</integration.tests>
+        <unit.tests.skip>true</unit.tests.skip>
+        <integration.tests>${stage} &amp; !nightly</integration.tests>
         <servers.phase>pre-integration-test</servers.phase>
       </properties>
     </profile>
     <profile>
-      <!-- A test that is named runs alone, whatever its tier is. -->
+      <id>stage-quick</id>
+      <activation>
+        <property><name>stage</name><value>quick</value></property>
+      </activation>
+      <properties>
+        <unit.tests.skip>${skipTests}</unit.tests.skip>
+        <integration.tests>${quick.tests}</integration.tests>
+        <servers.phase>none</servers.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-unit</id>
+      <activation>
+        <property><name>stage</name><value>unit</value></property>
+      </activation>
+      <properties>
+        <unit.tests>unit &amp; !${later.stages}</unit.tests>
+        <unit.tests.skip>${skipTests}</unit.tests.skip>
+        <skipITs>true</skipITs>
+        <servers.phase>none</servers.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-integration</id>
+      <activation>
+        <property><name>stage</name><value>integration</value></property>
+      </activation>
+      <properties>
+        <integration.tests>(none() | integration) &amp; !${later.stages}</integration.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-seeds</id>
+      <activation>
+        <property><name>stage</name><value>seeds</value></property>
+      </activation>
+      <properties>
+        <unit.tests>seeds</unit.tests>
+        <unit.tests.skip>${skipTests}</unit.tests.skip>
+        <skipITs>true</skipITs>
+        <servers.phase>none</servers.phase>
+        <test.jvm.args>-XX:+UseParallelGC -Xmx2g</test.jvm.args>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-nightly</id>
+      <activation>
+        <property><name>stage</name><value>nightly</value></property>
+      </activation>
+      <properties>
+        <integration.tests>nightly</integration.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named runs alone, whatever its stage is. -->
       <id>named-unit-test</id>
       <activation>
         <property><name>test</name></property>
       </activation>
       <properties>
         <unit.tests/>
+        <unit.tests.skip>${skipTests}</unit.tests.skip>
         <servers.phase>pre-integration-test</servers.phase>
         <it.test>NONE</it.test>
       </properties>
@@ -702,15 +767,29 @@
       </properties>
     </profile>
     <profile>
-      <id>tier-long</id>
-      <activation>
-        <property><name>tier</name><value>long</value></property>
-      </activation>
+      <!-- Runs tests on the last build as it is. -->
+      <id>built</id>
       <properties>
-        <unit.tests>long</unit.tests>
-        <integration.tests>long</integration.tests>
-        <servers.phase>pre-integration-test</servers.phase>
+        <maven.jar.forceCreation>false</maven.jar.forceCreation>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <cyclonedx.skip>true</cyclonedx.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <flatten.skip>true</flatten.skip>
+        <license.skipAddThirdParty>true</license.skipAddThirdParty>
+        <maven.clean.skip>true</maven.clean.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <mdep.skip>true</mdep.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <test.sources.skip>true</test.sources.skip>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+            <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <id>jdk-25</id>

@@ -40,9 +40,6 @@
             <!-- Otherwise a busy machine causes healthy but slow nodes to be removed from their cluster. -->
             <PARVI_NODE_OVERLAY>test</PARVI_NODE_OVERLAY>
           </environmentVariables>
-          <systemPropertyVariables>
-            <parvi.testkit.archive-first>true</parvi.testkit.archive-first>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

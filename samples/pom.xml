@@ -119,7 +119,7 @@
             <goals><goal>generate-test</goal></goals>
             <configuration>
               <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-              <skip>${maven.test.skip}</skip>
+              <skip>${test.sources.skip}</skip>
             </configuration>
           </execution>
           <execution>
@@ -129,7 +129,7 @@
               <goal>generate-test</goal>
             </goals>
             <configuration>
-              <skip>${maven.test.skip}</skip>
+              <skip>${test.sources.skip}</skip>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
                 <sourceDirectory>${project.basedir}/src/test/protobuf</sourceDirectory>
@@ -148,7 +148,7 @@
               <goal>generate-test</goal>
             </goals>
             <configuration>
-              <skip>${maven.test.skip}</skip>
+              <skip>${test.sources.skip}</skip>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
                 <sourceDirectory>${project.basedir}/../protobuf/src/main/protobuf</sourceDirectory>

@@ -63,6 +63,7 @@
       </activation>
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>

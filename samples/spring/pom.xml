@@ -20,8 +20,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <parvi.version>0.1.0-SNAPSHOT</parvi.version>
-    <!-- This module is also part of Parvi's build, whose tiers choose the tests. -->
-    <integration.tests>!long</integration.tests>
+    <!-- This module is also part of Parvi's build, whose stages choose the tests. -->
+    <integration.tests>none()</integration.tests>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -90,13 +90,31 @@
 
   <profiles>
     <profile>
-      <id>tier-quick</id>
+      <id>stage-quick</id>
       <activation>
-        <property><name>!tier</name></property>
+        <property><name>!stage</name></property>
         <file><exists>${basedir}/../../.ci/run</exists></file>
       </activation>
       <properties>
         <integration.tests>quick</integration.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage</id>
+      <activation>
+        <property><name>stage</name></property>
+      </activation>
+      <properties>
+        <integration.tests>${stage}</integration.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-integration</id>
+      <activation>
+        <property><name>stage</name><value>integration</value></property>
+      </activation>
+      <properties>
+        <integration.tests>none()</integration.tests>
       </properties>
     </profile>
     <profile>
@@ -107,15 +125,6 @@
       <properties>
         <integration.tests/>
         <test>NONE</test>
-      </properties>
-    </profile>
-    <profile>
-      <id>tier-long</id>
-      <activation>
-        <property><name>tier</name><value>long</value></property>
-      </activation>
-      <properties>
-        <integration.tests>long</integration.tests>
       </properties>
     </profile>
   </profiles>

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node works with Kamon's agent, that the agent provides its metrics, and that a broken agent does no harm. */
-@Tag("long")
+@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
 class KamonAgentIT {
     /** From this Java release on, the agent needs an option to instrument classes. */

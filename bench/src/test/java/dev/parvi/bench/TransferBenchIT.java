@@ -21,7 +21,7 @@ class TransferBenchIT {
     Path folder;
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void a_process_and_the_sample_transfer_take_no_more_work_than_the_manual_says() throws IOException {
         var figures = run("--count", "--peers=process,consumer");
 

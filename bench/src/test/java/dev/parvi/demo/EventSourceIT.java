@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a page in a real Chromium that follows an entity. An {@code EventSource} never reconnects after a status other than 200. */
-@Tag("long")
+@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
 final class EventSourceIT {
     /** A closed stream counts until two heartbeats have been sent. With the default, that is as long as the page waits. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the console while nodes fail. */
-@Tag("long")
+@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
 final class WatchedFailureIT {
     private static final int ENTITIES = 60;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("ci")
+@Tag("unit")
 class ChartTest {
     private static final Chart CHART = new Chart(Path.of("helm").toAbsolutePath());
 

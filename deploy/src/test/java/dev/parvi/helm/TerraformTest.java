@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the Terraform module. Providers would have to be downloaded, so a built-in resource replaces the Helm release and records its
  * arguments.
  */
-@Tag("ci")
+@Tag("unit")
 class TerraformTest {
     private static final Path HELM = Path.of("helm").toAbsolutePath();
     private static final Path MODULE = HELM.resolveSibling("terraform");

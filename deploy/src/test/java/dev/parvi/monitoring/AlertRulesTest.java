@@ -20,7 +20,7 @@ class AlertRulesTest {
     private static final Pattern FIRED = Pattern.compile("- alertname: (\\w+)\n +eval_time: \\w+\n +exp_alerts:");
 
     @Test
-    @Tag("ci")
+    @Tag("unit")
     void each_rule_fires_for_its_problem_and_none_in_a_healthy_cluster() throws Exception {
         Promtool.require();
 

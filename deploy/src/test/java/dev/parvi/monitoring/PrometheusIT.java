@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus scrapes three nodes under load. Tests that it accepts the rules and has data for every query of every dashboard. */
-@Tag("long")
+@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
 final class PrometheusIT {
     private static final ObjectMapper JSON = new ObjectMapper();

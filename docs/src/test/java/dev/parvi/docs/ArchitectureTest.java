@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("ci")
+@Tag("unit")
 class ArchitectureTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final JavaClasses CLASSES = importClasses();

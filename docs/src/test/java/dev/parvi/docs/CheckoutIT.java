@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./parvi} and {@code ./mvnw} in a copy of the sources in which nothing is built, as a {@link RestrictedUser}. */
-@Tag("long")
+@Tag("releases")
 class CheckoutIT {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
 

@@ -54,7 +54,7 @@ class FirstServiceDocTest {
         assertThat(output).content().contains(TESTED);
     }
 
-    @Tag("long")
+    @Tag("releases")
     @Test
     void a_new_project_reloads_saved_changes() throws Exception {
         var output = folder.resolve("output.txt");

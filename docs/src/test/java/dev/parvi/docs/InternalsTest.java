@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * <p>The test searches the main sources, because class files do not show what Scala declares private to Pekko. It knows such types by name,
  * and the usual ways to match a text. Extend its patterns when you use another.
  */
-@Tag("ci")
+@Tag("unit")
 class InternalsTest {
     private static final Map<String, String> USE_PEKKO = Map.ofEntries(
             entry("BadHead", "reads the status of the header parser's exception"),

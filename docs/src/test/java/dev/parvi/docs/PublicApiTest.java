@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the public classes with those of the last release, using japicmp. CONTRIBUTING.md describes how to renew the baseline. */
-@Tag("ci")
+@Tag("unit")
 class PublicApiTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final Path RELEASED = Path.of("src", "test", "resources", "public-api.jar");

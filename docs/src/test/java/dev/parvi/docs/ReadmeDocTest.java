@@ -38,10 +38,10 @@ class ReadmeDocTest {
     }
 
     @Test
-    void continuous_integration_runs_the_test_command_of_the_readme_with_more_tests_and_the_linters() {
+    void continuous_integration_runs_the_test_command_of_the_readme_with_the_linters() {
         var maven = Pattern.compile("^.*\\bmvnw?\\b.*$", Pattern.MULTILINE);
         var commands = REPOSITORY.file(".ci/run").text().lines().filter(line -> !line.startsWith("#"));
-        assertThat(commands.filter(maven.asPredicate())).containsExactly("./mvnw verify -Dtier=ci -Plint");
+        assertThat(commands.filter(maven.asPredicate())).containsExactly("./mvnw verify -Plint");
     }
 
     @ParameterizedTest
@@ -58,7 +58,7 @@ class ReadmeDocTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("integration")
     void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory)
             throws IOException {
         var commands = README.commands().stream()
@@ -68,7 +68,7 @@ class ReadmeDocTest {
         type(commands, directory);
     }
 
-    @Tag("long")
+    @Tag("releases")
     @Test
     void a_cluster_does_what_the_readme_shows_and_survives_a_kill(@TempDir Path directory) throws IOException {
         var commands = README.commands().stream()

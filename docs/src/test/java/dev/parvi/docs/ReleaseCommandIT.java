@@ -61,7 +61,7 @@ class ReleaseCommandIT {
         assertThat(REPOSITORY.file("samples/spring/pom.xml").text()).contains("version>" + version + "</");
     }
 
-    @Tag("long")
+    @Tag("releases")
     @Test
     void a_new_project_builds_and_runs_from_the_files_of_a_release_alone() throws Exception {
         succeeds("gpg --batch --passphrase '' --quick-generate-key test@example.org ed25519 sign");

@@ -34,7 +34,7 @@ class TutorialDocTest {
         follow(withoutNode, folder);
     }
 
-    @Tag("long")
+    @Tag("releases")
     @Test
     void the_process_ends_as_shown_after_a_kill(@TempDir Path folder) throws IOException {
         assertThat(BLOCKS).anyMatch(block -> block.text().contains("$ kill -9 "));

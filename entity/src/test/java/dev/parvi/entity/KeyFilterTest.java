@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 class KeyFilterTest {
     private static KeyFilter withKeys(int count) {
         var filter = new KeyFilter();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
-@Tag("long")
+@Tag("faults")
 class EvidenceIT {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Runs each target briefly. For a long run, use {@code multi-jvm-tests/fuzz/run edge}. */
-@Tag("long")
+@Tag("features")
 final class FuzzIT {
     @TempDir
     private Path findings;

@@ -24,7 +24,7 @@ class ArchivedClassesIT {
     @TempDir
     Path folder;
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_node_starts_from_an_archive_once_there_is_one() {
         for (var n = 0; n < ENOUGH_STARTS; n++) start("first" + n).close();

@@ -28,7 +28,7 @@ final class ClockAndHeapScenario {
 
     private final History history = new History();
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     @ClusterTest(nodes = 2, needs = Needs.CLOCK)
     void wrong_clocks_lose_nothing(TestCluster cluster) throws IOException {
@@ -50,7 +50,7 @@ final class ClockAndHeapScenario {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     @ClusterTest
     void a_node_with_a_full_heap_exits_and_logs_the_reason(TestCluster cluster) throws IOException {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);

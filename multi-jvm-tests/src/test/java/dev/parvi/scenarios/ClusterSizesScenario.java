@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * nodes, up to the system property {@code parvi.counts.nodes}.
  */
 @NullMarked
-@Tag("long")
+@Tag("features")
 @Isolated("The messages and statements of all nodes in this JVM are counted together.")
 final class ClusterSizesScenario {
     private static final int NODES_MAX = Integer.getInteger("parvi.counts.nodes", 6);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes start at once on a store whose nodes were all killed, and get too little processor time: one or two of them are always stopped, for up
  * to five seconds. Nodes that end are started again.
  */
-@Tag("long")
+@Tag("faults")
 @Timeout(3_600)
 @NullMarked
 class ColdStartScenario {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** On Cassandra, conditional writes of nodes that start together may time out. */
 @NullMarked
-@Tag("long")
+@Tag("faults")
 class ContendedStartIT {
     @Test
     void a_node_starts_although_writes_to_the_catalogs_time_out(@TempDir Path data) throws IOException {

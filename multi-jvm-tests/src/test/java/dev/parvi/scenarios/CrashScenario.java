@@ -77,7 +77,7 @@ class CrashScenario {
         crash(0);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @ParameterizedTest(name = "'{A, B, C}' kill -9 {0} => the others answer for all")
     @ValueSource(ints = {2, 1})
     void a_crash_of_any_other_node_under_load_loses_nothing(int victim) throws IOException {
@@ -99,7 +99,7 @@ class CrashScenario {
         judge("kill -9 of node " + (victim + 1), fault, driver, survivors);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void a_crash_under_load_loses_nothing_on_cassandra_either(@TempDir Path data)
             throws IOException, InterruptedException {
@@ -139,7 +139,7 @@ class CrashScenario {
         assertThat(feed.faults()).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void a_frozen_node_that_wakes_up_acknowledges_nothing_stale() throws IOException {
         var nodes = three(List.of());
@@ -159,7 +159,7 @@ class CrashScenario {
 
     /** The node holds the write lock that all nodes need, and is never resumed. */
     @Test
-    @Tag("long")
+    @Tag("faults")
     void a_node_frozen_inside_a_write_does_not_stop_the_others_for_long() throws IOException {
         var nodes = three(List.of());
         var frozen = nodes.get(2);

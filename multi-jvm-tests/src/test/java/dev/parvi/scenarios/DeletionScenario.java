@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes entities while nodes crash. An acknowledged deletion is permanent and leaves no data of the entity. */
-@Tag("long")
+@Tag("features")
 class DeletionScenario {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=3"};
     private static final int CLIENTS = 5;

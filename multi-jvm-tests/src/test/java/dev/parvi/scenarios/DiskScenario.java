@@ -36,7 +36,7 @@ final class DiskScenario {
 
     @Test
     @ClusterTest(needs = Needs.DISK)
-    @Tag("long")
+    @Tag("faults")
     void a_power_loss_loses_nothing(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.losePower());
@@ -58,7 +58,7 @@ final class DiskScenario {
 
     /** The control: a store that does not sync loses acknowledged commands. */
     @Test
-    @Tag("long")
+    @Tag("faults")
     void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws IOException {
         var store = "unsynced:sqlite:" + TestCluster.dataIn(folder).resolve("parvi.db");
         try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK))) {
@@ -78,7 +78,7 @@ final class DiskScenario {
 
     @Test
     @ClusterTest(needs = Needs.DISK)
-    @Tag("long")
+    @Tag("faults")
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.slowDisk(Duration.ofMillis(10)));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation from only a DNS name, as in a StatefulSet. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("long")
+@Tag("faults")
 final class DnsFormationIT {
     private static final String NAME = "_management._tcp.nodes.parvi.test";
     /** A node that may form a cluster alone does so before it has sent this many queries. */

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * journal. Each {@link Trade} has accounts of its own, so the balances show each command that was repeated or left out. The provider shows the keys
  * and random numbers.
  */
-@Tag("long")
+@Tag("releases")
 class EarlierProcessesScenario {
     private static final String LAST_RELEASE = "parvi.earlier-release";
     private static final String RELEASE_5 = "parvi.release-d641824";

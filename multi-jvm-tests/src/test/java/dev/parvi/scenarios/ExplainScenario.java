@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code {A, B, C}} with an injected problem: every node must diagnose it. */
-@Tag("long")
+@Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ExplainScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);

@@ -80,7 +80,7 @@ class FreezeAndCutScenario {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void on_three_cassandra_servers_nothing_is_lost() throws IOException {
         var contact = ring().contactPoint();
         var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/scenario";
@@ -93,7 +93,7 @@ class FreezeAndCutScenario {
 
     /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
     @Test
-    @Tag("long")
+    @Tag("faults")
     void without_fencing_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite without fencing", "unfenced:" + file(), List.of()),
@@ -104,7 +104,7 @@ class FreezeAndCutScenario {
 
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
     @Test
-    @Tag("long")
+    @Tag("faults")
     void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> {

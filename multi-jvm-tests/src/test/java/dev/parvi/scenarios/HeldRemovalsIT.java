@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests removals together with those who still need the data: a real backup that freezes or is killed, and a consumer that is reset. */
 @NullMarked
-@Tag("long")
+@Tag("features")
 class HeldRemovalsIT {
     private static final String MARKER = "Elm-Street-13";
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("long")
+@Tag("faults")
 final class KubernetesFormationIT {
     private static final String LISTED = "Nodes listed by Kubernetes for app.kubernetes.io/instance=parvi: ";
 

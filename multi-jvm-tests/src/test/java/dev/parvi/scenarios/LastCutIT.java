@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 @NullMarked
-@Tag("long")
+@Tag("features")
 final class LastCutIT {
 
     @Test

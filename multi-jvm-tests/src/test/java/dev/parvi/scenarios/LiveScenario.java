@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares totals and the last pushed values with a model, after random commands during which the other node is killed. */
 @NullMarked
-@Tag("long")
+@Tag("faults")
 class LiveScenario {
     private static final int PROFILES = 20;
     private static final List<String> NOTES = List.of("a", "b", "c");

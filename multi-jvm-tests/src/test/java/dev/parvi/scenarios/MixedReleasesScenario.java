@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roll A B C}: two releases of an application in one cluster. The second one adds a command, an event and two fields. */
 @Order(3)
-@Tag("long")
+@Tag("releases")
 class MixedReleasesScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTITIES = 24;

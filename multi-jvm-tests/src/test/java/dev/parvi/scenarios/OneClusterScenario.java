@@ -47,7 +47,7 @@ class OneClusterScenario {
         assertThat(balancesAfterTwoDeposits("")).containsExactly(101L, 101L);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void without_a_common_roster_two_clusters_give_two_answers() {
         assertThat(balancesAfterTwoDeposits(CONTROL)).containsExactly(1L, 101L);
@@ -63,13 +63,13 @@ class OneClusterScenario {
         assertThat(new Bank(nodes.get(1)).get("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void without_a_common_roster_a_replaced_cluster_answers() throws IOException {
         assertThat(answersAfterReplacement(CONTROL)).contains("{\"balance\":\"1\"}");
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void an_import_is_refused_while_a_node_runs() throws Exception {
         var bank = importUnderNode("", REFUSED);
@@ -77,7 +77,7 @@ class OneClusterScenario {
         assertThat(bank.get("/account/a/events").body()).doesNotContain("deposited");
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void without_a_common_roster_a_node_does_not_see_an_import() throws Exception {
         var bank = importUnderNode(CONTROL, 0);
@@ -87,7 +87,7 @@ class OneClusterScenario {
     }
 
     /** The roster of the copy lists the first node, which is alive, but uses the original. */
-    @Tag("long")
+    @Tag("faults")
     @Test
     void a_node_on_a_copy_of_the_database_founds_a_cluster_of_its_own() throws SQLException {
         var original = new Bank(start(""));

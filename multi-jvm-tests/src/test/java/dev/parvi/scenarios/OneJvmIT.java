@@ -93,7 +93,7 @@ final class OneJvmIT {
     }
 
     /** Each change of the coordinator's state waits for all nodes, also for one that has died meanwhile. */
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(inOneJvm = true)
     void shards_without_a_node_get_one_soon_after_another_node_has_died(TestCluster cluster) throws IOException {
@@ -173,7 +173,7 @@ final class OneJvmIT {
     }
 
     /** Retries each command with its key until it is answered. A duplicate or missing effect would change the revisions. */
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(inOneJvm = true)
     void links_fail_in_one_direction_flap_and_lose_packets(TestCluster cluster) {

@@ -24,7 +24,7 @@ final class OneJvmStoresIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void on_cassandra() {
         assumeTrue(TestStore.CASSANDRA.missing().isEmpty(), TestStore.CASSANDRA.missing());
         assertThat(OneJvmIT.failuresOf(OnCassandra.class)).isEmpty();

@@ -85,7 +85,7 @@ class OneOutcomeScenario {
 
     @Test
     @Order(4)
-    @Tag("long")
+    @Tag("faults")
     void a_refused_transfer_stays_refused_after_an_export_an_import_and_a_reset() throws Exception {
         refuseAndFund("restore");
         assertThat(bank.node().terminate()).isZero();

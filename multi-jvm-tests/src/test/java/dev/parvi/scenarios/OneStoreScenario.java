@@ -75,7 +75,7 @@ final class OneStoreScenario {
         assertThat(member.members()).isEqualTo(1);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @ParameterizedTest
     @EnumSource(TestStore.class)
     void only_a_node_with_the_store_of_the_members_joins_them(TestStore kind) throws Exception {
@@ -101,7 +101,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void nodes_found_and_find_their_cluster_beside_a_foreign_one() throws Exception {
         var foreign = start(A, stores.create("other"), "parvi.node.formation.required-contact-points=1")
@@ -119,7 +119,7 @@ final class OneStoreScenario {
         assertThat(foreign.api().balance("a0")).isZero();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void at_a_cold_start_the_founder_with_a_wrong_store_serves_nothing() throws Exception {
         var wrong = start(A, stores.create("wrong"), "parvi.node.formation.give-up-after=45s");
@@ -134,7 +134,7 @@ final class OneStoreScenario {
         assertThat(second.awaitReady().members()).isEqualTo(2);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void seed_nodes_of_pekko_need_the_same_store_too() throws Exception {
         formation = "pekko.cluster.seed-nodes=" + listOf(Place::address);
@@ -151,7 +151,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {
@@ -170,7 +170,7 @@ final class OneStoreScenario {
      * The foreign node is of release 5, which joins any cluster, and announces the current release. No shard of the accounts is allocated before it
      * has joined, so it would get its share.
      */
-    @Tag("long")
+    @Tag("faults")
     @Test
     @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
     void a_node_that_has_joined_with_a_clone_gets_no_work_and_is_removed() throws Exception {

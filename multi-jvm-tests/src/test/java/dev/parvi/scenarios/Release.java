@@ -2,8 +2,8 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.ProcessNode;
+import dev.parvi.testkit.jvm.JavaCommands;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -16,11 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Release(List<String> command) {
     static Release current() {
-        var command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(ProcessNode.SMALL_JVM);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Parvi.class.getName()));
-        return new Release(command);
+        return new Release(JavaCommands.parvi());
     }
 
     static Release installedIn(Path folder) {

@@ -75,7 +75,7 @@ class ReleasedDataIT {
         check(archive, storeOf(archive) == TestStore.SQLITE);
     }
 
-    @Tag("long")
+    @Tag("releases")
     @ParameterizedTest
     @MethodSource("archivesOfServers")
     void copies_of_a_release_give_the_same_answers_on_the_other_stores(Path archive) throws Exception {

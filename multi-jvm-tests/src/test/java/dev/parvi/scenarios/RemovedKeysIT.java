@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that keys without a time stay refused if a node is killed while it stores their digests, and in each copy of the store. */
 @NullMarked
-@Tag("long")
+@Tag("features")
 class RemovedKeysIT {
     private static final int KEYS = 20_000;
     private static final int APPEND = 200;

@@ -34,13 +34,13 @@ class RepeatedRunScenario {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void on_postgres() throws Exception {
         run(TestStore.POSTGRES);
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void on_cassandra() throws Exception {
         run(TestStore.CASSANDRA);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that transfers, auctions and timers run to their end exactly once in every moment of a backup whose process was killed at random. */
-@Tag("long")
+@Tag("features")
 @NullMarked
 class RestoreScenario {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("features")
 class RetentionIT {
     private static final String MARKER = "Elm-Street-13";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests retention together with new releases of an application. */
 @NullMarked
-@Tag("long")
+@Tag("features")
 class RetentionReleasesIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 

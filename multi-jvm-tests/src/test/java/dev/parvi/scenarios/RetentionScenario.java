@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that commands and their processes take effect once while events are removed within seconds and the node that removes them fails. */
 @NullMarked
-@Tag("long")
+@Tag("faults")
 class RetentionScenario {
     private static final int POCKETS = 4;
 

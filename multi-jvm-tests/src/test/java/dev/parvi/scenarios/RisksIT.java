@@ -56,7 +56,7 @@ final class RisksIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void a_deployment_that_follows_the_manual_has_none_until_it_departs_from_it(@TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
         try (var primary = PostgresServer.startNew();
@@ -122,7 +122,7 @@ final class RisksIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void a_backup_beside_the_embedded_store_shares_its_disk(@TempDir Path folder) {
         try (var cluster =
                 TestCluster.startInOneJvm(folder, 1, List.of("--set", "parvi.backup.to=" + folder.resolve("backup")))) {

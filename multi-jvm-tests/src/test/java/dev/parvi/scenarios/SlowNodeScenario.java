@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** One of three nodes is slow or paused. The accounts are new, so their shards must be allocated while it is. */
 @NullMarked
-@Tag("long")
+@Tag("faults")
 class SlowNodeScenario {
     private static final String QUIET = "parvi.node.consumers=off";
     private static final String PAUSE = "parvi.node.failure.acceptable-pause=5s";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * {@code kill A B C; restart A B C}, and all clients return at once: every entity is requested before any is in memory.
  * Use {@code -Dparvi.scenario.storm=100000} for a hundred thousand entities.
  */
-@Tag("long")
+@Tag("faults")
 class StormScenario {
     private static final int ENTITIES = Integer.getInteger("parvi.scenario.storm", 2_000);
     /** More entities than concurrent requests. */

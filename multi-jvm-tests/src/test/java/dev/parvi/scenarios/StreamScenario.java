@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code {A, B, C}} under load: a subscriber receives each event of its entity once and in order, whichever node fails. */
-@Tag("long")
+@Tag("faults")
 class StreamScenario {
     private static final int KILLS = Integer.getInteger("parvi.scenario.kills", 1);
     private static final int ENTITIES = 20;

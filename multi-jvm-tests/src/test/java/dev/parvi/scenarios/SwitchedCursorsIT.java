@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a switchover between two stores of one kind, whose cursors look alike although their events have another order. */
 @NullMarked
-@Tag("long")
+@Tag("features")
 class SwitchedCursorsIT {
     private static final String FEED = "/account/events?limit=1";
     private static final List<String> PAGED = List.of(FEED, "/account?limit=1");

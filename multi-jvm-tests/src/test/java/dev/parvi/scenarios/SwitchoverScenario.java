@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a move to another kind of store under load loses nothing and repeats nothing, although an old node is frozen across it. */
 @NullMarked
-@Tag("long")
+@Tag("features")
 class SwitchoverScenario {
     private static final int UNANSWERED = 0;
 

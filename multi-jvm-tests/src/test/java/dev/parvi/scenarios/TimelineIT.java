@@ -33,14 +33,14 @@ final class TimelineIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.POSTGRES)
     void on_postgres(TestCluster cluster) throws IOException {
         follow(cluster.node("A"));
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA)
     void on_cassandra(TestCluster cluster) throws IOException {
         follow(cluster.node("A"));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the traces and metrics that two nodes export to a collector. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("long")
+@Tag("features")
 final class TracesIT {
     private static final String SPAN = "00f067aa0ba902b7";
     private static final int ENTITIES = 60;

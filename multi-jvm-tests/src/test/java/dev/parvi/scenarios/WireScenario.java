@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each wire has a payer with enough money for several, so the balances show each command that was repeated or left out.
  */
 @NullMarked
-@Tag("long")
+@Tag("faults")
 class WireScenario {
     private static final long FUNDS = 1_000_000;
     private static final int WIRES_BETWEEN_FAULTS = 40;

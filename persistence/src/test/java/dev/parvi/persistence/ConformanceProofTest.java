@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the conformance suite can fail: each incorrect store fails in the right tests. */
-@Tag("ci")
+@Tag("unit")
 final class ConformanceProofTest {
 
     @Test

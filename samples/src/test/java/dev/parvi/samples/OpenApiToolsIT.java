@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the OpenAPI document of a real node with other tools: a generated client compiles and works, and linters report no errors. */
-@Tag("long")
+@Tag("features")
 @Timeout(1500)
 final class OpenApiToolsIT {
     private static final String REDOCLY = "@redocly/cli@2.77.0";

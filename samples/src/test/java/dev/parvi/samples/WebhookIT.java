@@ -143,7 +143,7 @@ final class WebhookIT {
 
     @Test
     @ClusterTest(nodes = 1)
-    @Tag("long")
+    @Tag("features")
     void the_commands_of_a_receiver_keep_their_outcomes_after_a_kill(TestCluster cluster) throws IOException {
         status = request -> 500;
         post(cluster, "/account/payer/deposit", "{\"amount\":5}");
@@ -189,7 +189,7 @@ final class WebhookIT {
 
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
-    @Tag("long")
+    @Tag("features")
     void after_a_purge_a_receiver_learns_which_of_its_commands_were_executed(TestCluster cluster) throws IOException {
         post(cluster, "/account/viewer/deposit", "{\"amount\":5}");
         await().atMost(WAIT_MAX).until(() -> !received.isEmpty());

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests one actor with a journal that the test controls. */
-@Tag("ci")
+@Tag("unit")
 class EntityActorTest {
     @TempDir
     Path snapshots;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a real cluster whose nodes are replaced. */
 @NullMarked
-@Tag("ci")
+@Tag("unit")
 class HandOverTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String SETTINGS = """

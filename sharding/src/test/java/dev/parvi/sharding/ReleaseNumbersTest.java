@@ -52,7 +52,7 @@ class ReleaseNumbersTest {
         assertThat(ReleaseNumbers.roles()).contains(ROLES_OF_6.split(",", -1));
     }
 
-    @Tag("ci")
+    @Tag("unit")
     @Test
     void a_node_of_release_6_counts_until_it_has_left() {
         var own = join(OWN_ROLES);

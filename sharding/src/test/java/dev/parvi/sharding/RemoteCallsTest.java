@@ -41,7 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the calls between the nodes of a real cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
-@Tag("ci")
+@Tag("unit")
 class RemoteCallsTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String SETTINGS = """

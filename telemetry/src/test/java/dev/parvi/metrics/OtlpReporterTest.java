@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the metrics that an OpenTelemetry collector receives. */
 @Timeout(90)
-@Tag("ci")
+@Tag("unit")
 class OtlpReporterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

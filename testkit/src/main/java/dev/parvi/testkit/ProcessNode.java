@@ -1,5 +1,7 @@
 package dev.parvi.testkit;
 
+import dev.parvi.testkit.jvm.JavaCommands;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
@@ -17,8 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ProcessNode implements TestNode {
     /** Options for a JVM that starts fast and needs little memory. */
-    public static final List<String> SMALL_JVM =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-Xshare:auto");
+    public static final List<String> SMALL_JVM = JavaCommands.SMALL_JVM;
 
     /**
      * A system property that starts each node in a session of its own. Linux then shares the processors between nodes instead of threads, so
@@ -27,10 +28,6 @@ public final class ProcessNode implements TestNode {
     public static final String OWN_SESSIONS = "parvi.testkit.own-sessions";
 
     private static final String SETSID = "/usr/bin/setsid";
-
-    static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    static final String MAIN = "dev.parvi.runtime.command.Parvi";
 
     private final Launch launch;
     private final Process process;
@@ -65,8 +62,10 @@ public final class ProcessNode implements TestNode {
             var java = home.resolve("bin").resolve("java").toString();
             var command = new ArrayList<>(List.of(java));
             command.addAll(options);
-            var isArchived = java.equals(JAVA) && jars.isEmpty() && options.containsAll(SMALL_JVM);
-            command.addAll(isArchived ? NodeClasses.archived() : NodeClasses.loaded(jars));
+            var isArchived = java.equals(JavaCommands.JAVA) && jars.isEmpty() && options.containsAll(SMALL_JVM);
+            var classPath = new StringBuilder(JavaCommands.CLASS_PATH);
+            jars.forEach(jar -> classPath.append(File.pathSeparator).append(jar));
+            command.addAll(isArchived ? JavaCommands.nodeClasses() : List.of("-cp", classPath.toString()));
             return command;
         }
     }
@@ -77,7 +76,8 @@ public final class ProcessNode implements TestNode {
         ProcessNode start() throws IOException {
             var command = jvm.command();
             if (Boolean.getBoolean(OWN_SESSIONS) && Files.isExecutable(Path.of(SETSID))) command.add(0, SETSID);
-            command.addAll(List.of(MAIN, "run", "--port", "" + port, "--management-port", "" + managementPort));
+            command.addAll(
+                    List.of(JavaCommands.PARVI, "run", "--port", "" + port, "--management-port", "" + managementPort));
             command.addAll(arguments);
             var started = System.nanoTime();
             var builder = new ProcessBuilder(isWindows() ? withArgumentFile(command) : command)

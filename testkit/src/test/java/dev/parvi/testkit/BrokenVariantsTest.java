@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the simulation can fail: each test takes one mechanism away, and the seeds that pass with it must find the damage. */
-@Tag("ci")
+@Tag("unit")
 final class BrokenVariantsTest {
     private static final String TWO_OUTCOMES = "has (another outcome too|two outcomes)";
     private static final String OUTDATED = "was acknowledged before it began";

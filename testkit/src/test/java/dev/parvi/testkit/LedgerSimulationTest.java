@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs generated processes under all faults and restores, judges them by the provider's ledger, and shows that this finds broken engines. */
-@Tag("ci")
+@Tag("unit")
 final class LedgerSimulationTest {
     /** Enough for all methods and cases, and to find each of the broken variants below. */
     private static final int SEEDS = 200;

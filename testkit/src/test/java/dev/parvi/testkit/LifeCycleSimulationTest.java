@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Judges restores, erasures and releases by a provider, a read model and erased names, and shows that these find faults. */
-@Tag("ci")
+@Tag("unit")
 final class LifeCycleSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 150;

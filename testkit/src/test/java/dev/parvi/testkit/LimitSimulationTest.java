@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the steps of processes and of a consumer under one limit and all faults, and judges them at the provider. */
-@Tag("ci")
+@Tag("unit")
 final class LimitSimulationTest {
     private static final int SEEDS = 30;
     private static final Duration REQUEST = ofMillis(500);

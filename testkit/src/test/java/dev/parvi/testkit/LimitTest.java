@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits of steps in virtual time. */
-@Tag("ci")
+@Tag("unit")
 final class LimitTest extends ErrandFixture {
     private static final Limit SINGLE = Limit.named("provider").atOnce(1);
     private static final Retry ALONE = Retry.forever().limitedBy(SINGLE);

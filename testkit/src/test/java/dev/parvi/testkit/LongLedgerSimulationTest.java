@@ -5,7 +5,7 @@ import dev.parvi.testkit.simulation.application.Surroundings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("seeds")
 final class LongLedgerSimulationTest {
     private static final int SEEDS = 1_500;
 

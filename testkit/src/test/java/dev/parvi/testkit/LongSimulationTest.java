@@ -2,7 +2,7 @@ package dev.parvi.testkit;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("seeds")
 final class LongSimulationTest extends SimulationTest {
     @Override
     int seeds() {

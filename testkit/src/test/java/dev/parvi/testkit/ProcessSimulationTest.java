@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs processes that pay, wait, call a provider and compensate, under all faults and restores, and shows that the checks find broken ones. */
-@Tag("ci")
+@Tag("unit")
 final class ProcessSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 40;

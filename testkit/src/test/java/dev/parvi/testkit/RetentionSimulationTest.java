@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs entities that remove their events within seconds, and shows that the simulation finds a removal that is too early. */
-@Tag("ci")
+@Tag("unit")
 class RetentionSimulationTest {
     /** Enough to find each of the broken removals below. */
     static final int SEEDS = 100;

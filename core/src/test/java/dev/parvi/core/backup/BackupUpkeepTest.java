@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what keeps a backup restorable and small: checks, merging, expiry and pruning. */
-@Tag("ci")
+@Tag("unit")
 final class BackupUpkeepTest {
     private static final int GROUP = MergedFiles.GROUP_FILES;
     private static final BackupSettings DEFAULTS = new BackupSettings("", Duration.ofDays(30), false);
@@ -155,7 +155,7 @@ final class BackupUpkeepTest {
         return backup(DEFAULTS);
     }
 
-    @Tag("long")
+    @Tag("seeds")
     @Test
     void merged_files_expire_and_no_listing_passes_deleted_files() throws IOException {
         try (var backup = backup(keeping(Duration.ofSeconds(GROUP)))) {

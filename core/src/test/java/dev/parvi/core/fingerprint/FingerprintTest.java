@@ -34,7 +34,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.util.TraceMethodVisitor;
 
 /** Tests versions of an entity class, each compiled and loaded as if from a separate jar. */
-@Tag("ci")
+@Tag("unit")
 class FingerprintTest {
     private static final String SOURCE = """
             package till;

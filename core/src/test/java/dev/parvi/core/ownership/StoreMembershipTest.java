@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class StoreMembershipTest {
     private static final int SEEDS = Integer.getInteger("parvi.roster.seeds", 400);
     private static final int NO_QUORUM = 100;

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the copy of a store with an imported journal makes the payments that its original would make. Each event causes one payment. */
-@Tag("ci")
+@Tag("unit")
 class CopiedImportTest {
     private static final Progress SILENT = Progress.silent();
     private static final int IMPORTED = 20;

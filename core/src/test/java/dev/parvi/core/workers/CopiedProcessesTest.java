@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that processes which are under way run to their end exactly once in every copy of a store. */
-@Tag("ci")
+@Tag("unit")
 class CopiedProcessesTest {
     private static final Duration KEEP = Duration.ofMinutes(1);
 

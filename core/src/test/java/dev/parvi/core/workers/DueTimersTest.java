@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests scheduled commands. */
-@Tag("ci")
+@Tag("unit")
 class DueTimersTest {
     private final VirtualNode node = new VirtualNode();
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of hinted events while the feed holds all events back. */
-@Tag("ci")
+@Tag("unit")
 class EarlyDeliveryTest {
     private final VirtualNode node = new VirtualNode();
     private boolean isFeedOpen;

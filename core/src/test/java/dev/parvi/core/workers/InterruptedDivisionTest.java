@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * Freezes a dividing node before each of its requests in turn. Each source has four events: one that was handled, one that waits or is held at the
  * division, and two later ones. Each sends a command; the first sets a timer, which the third may cancel.
  */
-@Tag("ci")
+@Tag("unit")
 class InterruptedDivisionTest {
     private static final List<String> SOURCES =
             IntStream.range(0, 24).mapToObj(n -> "s" + n).toList();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the results to those of protobuf. */
-@Tag("ci")
+@Tag("unit")
 class TimestampTextTest {
     private static final int MANY = 100_000;
     private static final String MUTATIONS = "0123456789-:.TtZz+ /\u0661\u00e9";

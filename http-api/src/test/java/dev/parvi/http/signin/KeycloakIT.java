@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Signs in with tokens of a real Keycloak. */
-@Tag("long")
+@Tag("features")
 class KeycloakIT {
     private static final String VERSION = "26.5.6";
     private static final Path FOLDER = Path.of("target", "keycloak");

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("ci")
+@Tag("unit")
 class SignInTest {
     private static final IdentityProvider PROVIDER = new IdentityProvider();
     private static final SignIn SIGN_IN = start(PROVIDER, "");

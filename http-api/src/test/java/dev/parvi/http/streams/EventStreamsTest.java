@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class EventStreamsTest {
     private static final Pattern ID = Pattern.compile("^id: (.*)$", Pattern.MULTILINE);
     private static final EntityType<CarState, CarEvent> CAR = EntityType.of(

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class RulesTest {
     private static final Order GOOD = Order.newBuilder()
             .setCustomerName("alice")

@@ -6,7 +6,7 @@ import dev.parvi.persistence.StoreSettings;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the conformance suite with the in-memory store. */
-@Tag("ci")
+@Tag("unit")
 final class InMemoryStoreTest extends EventStoreConformance {
     @Override
     protected EventStore open() {

@@ -37,7 +37,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Tests requests that are larger than one append may be. {@link NarrowJournal} allows three events and a thousand bytes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
+@Tag("unit")
 final class JournalPartsTest {
     private static final int INSTANCE = 1;
     private static final Duration QUIET = Duration.ofMillis(200);

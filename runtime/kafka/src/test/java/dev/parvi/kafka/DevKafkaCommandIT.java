@@ -33,7 +33,7 @@ class DevKafkaCommandIT {
         assertThat(broker.isAlive()).isFalse();
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void a_broker_ends_if_the_command_is_killed() throws IOException {
         var killed = start();

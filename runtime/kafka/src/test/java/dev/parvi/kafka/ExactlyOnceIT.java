@@ -31,7 +31,7 @@ class ExactlyOnceIT {
         killNodes(List.of());
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void each_event_is_in_the_topic_once_on_postgres_too() {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());

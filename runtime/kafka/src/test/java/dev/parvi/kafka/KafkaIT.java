@@ -347,7 +347,7 @@ class KafkaIT {
         close(connection);
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void busy_members_stay_in_their_group_when_others_join() {
         topics.create("busy");

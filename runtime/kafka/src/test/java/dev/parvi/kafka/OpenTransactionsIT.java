@@ -32,7 +32,7 @@ class OpenTransactionsIT {
     @TempDir
     Path folder;
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void a_worker_ends_its_own_forgotten_transaction_and_no_other() throws IOException {
         try (var broker = KafkaServer.start(folder, 0);

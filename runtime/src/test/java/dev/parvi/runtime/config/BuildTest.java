@@ -15,7 +15,7 @@ class BuildTest {
     private static final String HASH = "0123456789abcdef0123456789abcdef01234567";
 
     @Test
-    @Tag("ci")
+    @Tag("unit")
     void the_build_names_the_commit_of_its_sources() throws IOException {
         var expected = Files.exists(Path.of("..", ".git"))
                 ? head()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the generated classes use the names of protoc. Compiling them is the main part of the test. */
-@Tag("ci")
+@Tag("unit")
 final class NamesOfProtocTest {
     @Test
     void a_factory_sets_the_fields_that_it_names() {

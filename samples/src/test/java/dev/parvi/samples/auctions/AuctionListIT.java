@@ -30,14 +30,14 @@ class AuctionListIT {
         list(cluster);
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.POSTGRES)
     void auctions_are_listed_on_postgres(TestCluster cluster) {
         list(cluster);
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA)
     void auctions_are_listed_on_cassandra(TestCluster cluster) {

@@ -47,7 +47,7 @@ final class DepositsScenario {
         nodes.forEach(TestNode::close);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void each_deposit_counts_once_though_nodes_are_killed() throws InterruptedException, ExecutionException {
         for (var n = 0; n < 2; n++) nodes.add(TestNode.start(data));

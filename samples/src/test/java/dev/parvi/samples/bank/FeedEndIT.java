@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that clients wait for the end of a delayed feed, which takes longer than the default time limit here. */
-@Tag("long")
+@Tag("features")
 final class FeedEndIT {
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA, settings = "parvi.http.request-timeout=3s")

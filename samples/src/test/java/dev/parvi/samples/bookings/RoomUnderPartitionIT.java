@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a room has only one guest per night during a network partition. */
-@Tag("long")
+@Tag("features")
 @ClusterTest(nodes = 3)
 final class RoomUnderPartitionIT {
     private static final int GUESTS = 30;

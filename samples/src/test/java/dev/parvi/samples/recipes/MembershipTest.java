@@ -19,7 +19,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class MembershipTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Plan PLAN = plan(START.plus(ofDays(1)), 500);

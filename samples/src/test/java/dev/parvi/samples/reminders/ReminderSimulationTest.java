@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class ReminderSimulationTest {
     @Test
     void each_reminder_that_is_not_cancelled_rings_and_none_rings_twice() {

@@ -67,14 +67,14 @@ final class DispatchIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(store = TestStore.POSTGRES)
     void fares_are_charged_and_settled_once_on_postgres(TestCluster cluster) throws IOException {
         killEachNode(cluster);
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     @ClusterTest(store = TestStore.CASSANDRA)
     void fares_are_charged_and_settled_once_on_cassandra(TestCluster cluster) throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/restore.md in their order, with a payment provider and an SQL read model. */
-@Tag("long")
+@Tag("features")
 final class RestorePageIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Records rides with a backup, kills their node, and restores random moments. Clients repeat what {@code parvi lost} lists, and the provider must
  * have charged each ride once. Nodes do not start paused, so timers and consumers race with the clients.
  */
-@Tag("long")
+@Tag("features")
 final class RestoredRidesIT {
     private static final long SEED = Long.getLong("parvi.seed", 65);
     private static final String STORE = "parvi.persistence.store";

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class TransferSimulationTest {
     private static final List<String> ACCOUNTS = List.of("alice", "bob");
 

@@ -519,7 +519,7 @@ final class ChangedWireIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void a_function_that_never_returns_is_held_and_can_be_cancelled() {
         var never = new Semaphore(0);
         begin("endless", process -> {

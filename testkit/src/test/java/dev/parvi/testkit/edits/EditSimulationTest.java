@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs generated processes while their code changes, and shows that the oracle finds broken engines. */
-@Tag("ci")
+@Tag("unit")
 final class EditSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 1_500;

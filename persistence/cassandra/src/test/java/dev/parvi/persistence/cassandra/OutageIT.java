@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a cluster that freezes or dies under load: acknowledged events exist exactly once, and service resumes soon.
  */
 @Order(1) // The slowest class starts first, so that it does not run alone at the end.
-@Tag("long")
+@Tag("servers")
 final class OutageIT {
     private static final int WRITERS = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);

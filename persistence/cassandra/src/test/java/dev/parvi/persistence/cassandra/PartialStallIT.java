@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Freezes one of three nodes, then all, under a steady load and with production settings. One frozen node causes no
  * failures. While all are frozen, callers are refused in time and no requests pile up. Nothing is lost.
  */
-@Tag("long")
+@Tag("servers")
 @Isolated("it measures latency, heap and threads")
 final class PartialStallIT {
     private static final int CLIENTS = 16;

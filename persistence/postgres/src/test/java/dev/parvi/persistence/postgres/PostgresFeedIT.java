@@ -114,7 +114,7 @@ final class PostgresFeedIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("servers")
     void the_end_is_refused_if_a_transaction_stays_open() throws SQLException {
         execute(foreignConnection(), "INSERT INTO entity(id, head) VALUES ('slow', 0)");
         client.append("a", 0, "w", "one");

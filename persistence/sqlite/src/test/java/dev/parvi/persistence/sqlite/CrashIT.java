@@ -35,7 +35,7 @@ final class CrashIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("servers")
     void every_acknowledged_revision_survives_hundreds_of_kills() throws Exception {
         killAtAnyMoment(200);
     }

@@ -44,7 +44,7 @@ final class TransferIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void data_can_be_moved_from_sqlite_to_cassandra_and_back() {
         try (var file = Stores.file(folder.resolve("first.db"));
                 var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {});

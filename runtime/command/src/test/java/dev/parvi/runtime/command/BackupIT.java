@@ -83,7 +83,7 @@ class BackupIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void the_history_of_an_entity_can_be_read_and_damage_is_reported() throws Exception {
         try (var child = RunningNode.start(folder)) {

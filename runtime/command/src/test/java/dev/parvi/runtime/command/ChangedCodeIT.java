@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a corrected event method of an entity with snapshots, with killed nodes before and after the change. */
-@Tag("long")
+@Tag("features")
 final class ChangedCodeIT {
     private static final Path SOURCE = Path.of("src/test/java/dev/parvi/runtime/command/TestCounter.java");
     private static final int COMMANDS = 10;

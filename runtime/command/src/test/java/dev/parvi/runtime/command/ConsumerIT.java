@@ -36,13 +36,13 @@ class ConsumerIT {
         killNodes();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void each_event_has_its_effect_once_on_postgres_too() throws InterruptedException {
         onPostgres(this::killNodes);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void each_event_has_its_effect_once_on_cassandra_too() throws InterruptedException {
         onCassandra(this::killNodes);
@@ -95,18 +95,18 @@ class ConsumerIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void the_events_of_deleted_entities_have_their_effects_although_the_node_is_killed() throws InterruptedException {
         deleteAndKill();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void the_events_of_deleted_entities_have_their_effects_on_postgres_too() throws InterruptedException {
         onPostgres(this::deleteAndKill);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void the_events_of_deleted_entities_have_their_effects_on_cassandra_too() throws InterruptedException {
         onCassandra(this::deleteAndKill);
@@ -140,18 +140,18 @@ class ConsumerIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void scheduled_commands_take_effect_once_although_all_nodes_were_killed() throws InterruptedException {
         scheduleAndKill();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void scheduled_commands_take_effect_once_on_postgres_too() throws InterruptedException {
         onPostgres(this::scheduleAndKill);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void scheduled_commands_take_effect_once_on_cassandra_too() throws InterruptedException {
         onCassandra(this::scheduleAndKill);
@@ -179,18 +179,18 @@ class ConsumerIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
     void workers_are_divided_when_all_nodes_ask_for_it_and_each_effect_happens_once() throws InterruptedException {
         divideAndKill();
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void workers_are_divided_on_postgres_too() throws InterruptedException {
         onPostgres(this::divideAndKill);
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void workers_are_divided_on_cassandra_too() throws InterruptedException {
         onCassandra(this::divideAndKill);
@@ -236,7 +236,7 @@ class ConsumerIT {
         }
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void an_event_that_fails_delays_only_its_own_entity() throws InterruptedException {
         try (var only = RunningNode.start(folder)) {
@@ -260,7 +260,7 @@ class ConsumerIT {
         }
     }
 
-    @Tag("long")
+    @Tag("faults")
     @Test
     void the_lag_grows_while_no_node_runs_the_consumer() throws InterruptedException {
         try (var idle =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a moment before deletions from the backup of a killed node, and repeats them. */
-@Tag("long")
+@Tag("features")
 class DeleteAgainIT {
     private static final String PAUSED = "--set=parvi.node.consumers=off";
 

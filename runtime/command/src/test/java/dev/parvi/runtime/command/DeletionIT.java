@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a deleted entity on a real node with SQLite, from the acknowledgement to a backup and its import. */
-@Tag("long")
+@Tag("features")
 class DeletionIT {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=3"};
     private static final int EVENTS = 7;

@@ -24,7 +24,7 @@ class DevCassandraCommandIT {
     @TempDir
     Path folder;
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_node_runs_until_the_command_is_stopped_or_killed() throws InterruptedException {
         try (var command = start("--port", "0")) {

@@ -52,7 +52,7 @@ class EventExportIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void it_continues_on_postgres_with_a_role_that_may_only_select() throws Exception {
         try (var server = PostgresServer.startNew()) {
             set("store", server.url());
@@ -70,7 +70,7 @@ class EventExportIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void it_continues_on_cassandra() throws IOException {
         try (var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {})) {
             var contact = servers.contactPoint();

@@ -334,7 +334,7 @@ class EvolutionIT {
         readOrRefuse(change);
     }
 
-    @Tag("long")
+    @Tag("features")
     @ParameterizedTest
     @MethodSource("otherChanges")
     void less_common_changes_preserve_stored_events_or_the_release_is_refused(Change change) throws Exception {

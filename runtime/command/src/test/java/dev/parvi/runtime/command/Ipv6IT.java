@@ -30,7 +30,7 @@ class Ipv6IT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("features")
     void nodes_of_one_data_folder_form_a_cluster() throws Exception {
         try (var one = start("0");
                 var other = start("0")) {
@@ -38,7 +38,7 @@ class Ipv6IT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void nodes_with_contact_points_form_a_cluster() throws Exception {
         var ports = NodeIT.freePorts(InetAddress.getByName(LOOPBACK));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lists items by fields, on a real node with SQLite. */
-@Tag("long")
+@Tag("features")
 class ListsIT {
     private static final String SERVICE = "event: \"ItemEvent\"};\n}";
     private static final String METHODS = """

@@ -69,7 +69,7 @@ class NodeIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_killed_node_recognises_keys_that_had_left_its_memory() throws Exception {
         var settings =
@@ -94,7 +94,7 @@ class NodeIT {
         return node.management("GET", "/explain/counter/a").body();
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void any_node_returns_outcomes_and_lists_of_entities() throws InterruptedException {
         try (var first = RunningNode.start(folder)) {
@@ -239,7 +239,7 @@ class NodeIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_node_continues_alone_if_a_joining_one_is_killed() throws InterruptedException {
         try (var first = RunningNode.start(folder, "--set", "pekko.cluster.leader-actions-interval=15s")) {
@@ -256,7 +256,7 @@ class NodeIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void nodes_with_contact_points_form_one_cluster() throws Exception {
         var ports = freePorts(InetAddress.getLoopbackAddress());
@@ -272,7 +272,7 @@ class NodeIT {
         }
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_node_with_incompatible_settings_cannot_join_and_reports_it() throws InterruptedException {
         try (var child = RunningNode.start(folder)) {
@@ -316,7 +316,7 @@ class NodeIT {
     }
 
     /** The termination of Pekko can hang, for example because of a connection to an unreachable node. */
-    @Tag("long")
+    @Tag("features")
     @Test
     void a_node_ends_even_if_its_actors_do_not() throws IOException, InterruptedException {
         try (var jvm = RunningNode.start(folder, "--set", "pekko.extensions.0=" + NeverEnding.class.getName())) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies an older SQLite file back, and tests that nothing from the lost history is taken for the new one. */
-@Tag("long")
+@Tag("features")
 class RestoredRevisionsIT {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=2"};
     private static final long GENERATION = 500_000;

@@ -128,7 +128,7 @@ class StartErrorsIT {
                 file.resolve("x").toString());
     }
 
-    @Tag("long")
+    @Tag("features")
     @Test
     void an_unknown_store_is_reported() throws Exception {
         assertFailure(2, "oracle:", "run", "--port", "0", "--management-port", "0", "--store", "oracle:x");

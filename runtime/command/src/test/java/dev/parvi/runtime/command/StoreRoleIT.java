@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes on stores that are sealed, half restored or standbys. */
-@Tag("long")
+@Tag("features")
 class StoreRoleIT {
     private static final Pattern READ_ONLY = Pattern.compile("read-only at (\\S+), management (http://[\\d.:]+)");
     private static final Pattern STANDBY_AGE = Pattern.compile("\nparvi_standby_age_seconds (\\S+)");

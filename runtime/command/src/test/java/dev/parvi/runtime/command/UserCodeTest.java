@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a node creates and closes the user's classes. */
-@Tag("ci")
+@Tag("unit")
 public final class UserCodeTest {
     /** The classes under test are defined again by each loader, and share only this list with the test. */
     public static final List<String> CALLS = new CopyOnWriteArrayList<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the sample with {@link Customer} after each of many random actions and restores. {@code -Dbilling.seeds=1000} runs more of them. */
-@Tag("ci")
+@Tag("unit")
 final class BillingModelTest {
     private static final int ROUNDS = 16;
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the sample on real nodes, kills them, and judges it at the provider. It prints the times, which depend on the machine. */
-@Tag("long")
+@Tag("faults")
 @Timeout(1_800)
 final class BillingScenario {
     private static final int RENEWALS = 2_000;

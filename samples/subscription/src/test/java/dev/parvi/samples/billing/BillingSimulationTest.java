@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Adds what {@link BillingModelTest} lacks: crashes and restores in the middle of a charge, and signals that arrive meanwhile. */
-@Tag("ci")
+@Tag("unit")
 final class BillingSimulationTest {
     private static final Contract PAUSED_FOR_YEARS = contract("bad").toBuilder()
             .setDue(Contracts.timestamp(Instant.EPOCH))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@Tag("ci")
+@Tag("unit")
 class DrillCommandTest {
     @Test
     @EnabledOnOs(OS.LINUX)

@@ -81,7 +81,7 @@ class DrillOptionsTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("unit")
     void a_server_of_the_drill_needs_no_id_prefix() {
         var plan = plan("--type", "gadget", "--store", "cassandra");
         assertThat(plan.server()).isEqualTo(TestStore.CASSANDRA);

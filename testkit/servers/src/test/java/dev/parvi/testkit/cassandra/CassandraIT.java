@@ -27,7 +27,7 @@ final class CassandraIT {
         SEEN.clear();
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void classes_share_a_server_that_stops_after_the_last_one() {
         run(First.class, Second.class).testEvents().assertStatistics(events -> events.succeeded(2));
@@ -36,7 +36,7 @@ final class CassandraIT {
         assertThat(SEEN.get(0).isAlive()).isFalse();
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void a_class_can_have_its_own_server() {
         run(First.class, Breaking.class, Second.class).testEvents().assertStatistics(events -> events.succeeded(3));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a shared server with an ordinary role, to which guardrails apply. */
-@Tag("long")
+@Tag("servers")
 final class TenantIT {
     @TempDir
     Path folder = Path.of("");

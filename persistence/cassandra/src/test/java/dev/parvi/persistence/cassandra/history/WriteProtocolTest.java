@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two stores that both append: no order of events may lose what was acknowledged, or acknowledge a revision twice. */
-@Tag("ci")
+@Tag("unit")
 final class WriteProtocolTest {
     private static final long SEED = 20_261_222;
     private static final int SCHEDULES = 20_000;

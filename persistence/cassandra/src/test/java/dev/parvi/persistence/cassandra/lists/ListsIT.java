@@ -104,7 +104,7 @@ final class ListsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("servers")
     void totals_refuse_too_many_entries_and_delete_the_obsolete_ones() {
         var range = new ListRange(ByteString.EMPTY, ByteString.copyFromUtf8("x"), ByteString.copyFromUtf8("z"));
         var plan = new TotalsPlan(

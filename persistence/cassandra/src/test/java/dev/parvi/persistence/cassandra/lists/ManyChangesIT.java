@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * through the store and is measured. For the others, the test sends the store's deletions in batches, which leaves the same tombstones in
  * minutes instead of an hour.
  */
-@Tag("long")
+@Tag("servers")
 @Isolated
 final class ManyChangesIT {
     private static final int PARTS = 5;

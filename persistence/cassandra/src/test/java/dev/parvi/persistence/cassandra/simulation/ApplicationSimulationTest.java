@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs entities, consumers, timers, processes, removals and copies on the Cassandra store, with all checks of the testkit's simulation. */
-@Tag("ci")
+@Tag("unit")
 final class ApplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
@@ -16,7 +16,7 @@ final class ApplicationSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("seeds")
     void the_guarantees_hold_in_more_seeds(RingApplications application) {
         application.simulation(Flaw.NONE).run(300);
     }

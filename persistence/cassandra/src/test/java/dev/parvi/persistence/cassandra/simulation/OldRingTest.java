@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what cancelled timers and replaced entries of indexes leave behind, and what it costs readers. */
-@Tag("ci")
+@Tag("unit")
 final class OldRingTest {
     private static final String OWNER = ".consumer/ends/0-3";
     private static final long DAY = Duration.ofDays(1).toMillis();

@@ -5,7 +5,7 @@ import dev.parvi.persistence.EventStoreConformance;
 import org.junit.jupiter.api.Tag;
 
 /** The conformance suite on the simulated ring. {@code CassandraStoreIT} runs the same suite on a real server. */
-@Tag("ci")
+@Tag("unit")
 final class RingConformanceTest extends EventStoreConformance {
     private final BlockingRing ring = new BlockingRing(50_000);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the statements and the virtual time that the store takes. */
-@Tag("ci")
+@Tag("unit")
 final class RingCostsTest {
     private final BlockingRing simulated = new BlockingRing(50_000);
     private final SimulatedRing ring = simulated.ring;

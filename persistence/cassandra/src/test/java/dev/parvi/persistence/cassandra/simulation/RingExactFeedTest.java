@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("unit")
 final class RingExactFeedTest extends ExactFeedConformance {
     private final BlockingRing ring = new BlockingRing(50_000);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Removes the old events of an entity whose last owner has stored no watermark, like an earlier release. */
-@Tag("ci")
+@Tag("unit")
 final class RingRemovalTest {
     private static final String ENTITY = "purse/1";
     private static final String CONSUMER = "audit";

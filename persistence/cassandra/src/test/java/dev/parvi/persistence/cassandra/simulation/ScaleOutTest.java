@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Counts the statements of the store with the same load for each node. Each consumer has 16 readers of the feed, which are placed as nodes place their
  * workers. Positions, early reads and the roster are above the store, and are not counted.
  */
-@Tag("ci")
+@Tag("unit")
 final class ScaleOutTest {
     private static final int ENTITIES = 50;
     private static final int COMMAND_MILLIS = 40;
@@ -39,7 +39,7 @@ final class ScaleOutTest {
         assertThat(counts.epochMoves()).isBetween(0.7, 1.2);
     }
 
-    @Tag("long")
+    @Tag("seeds")
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 50})
     void a_command_costs_the_same_on_a_hundred_nodes(int consumers) {

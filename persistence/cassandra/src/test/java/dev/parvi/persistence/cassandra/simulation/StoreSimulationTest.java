@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the seeds of {@link StoreRun}, and shows that they find a store from which a mechanism is taken out. */
-@Tag("ci")
+@Tag("unit")
 final class StoreSimulationTest {
     private static final int SEEDS = 500;
     private static final int REPORTED_EVERY = 10_000;
@@ -27,7 +27,7 @@ final class StoreSimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("seeds")
     void the_guarantees_hold_in_many_more_seeds() {
         run(SEEDS + 1, 100_000);
     }

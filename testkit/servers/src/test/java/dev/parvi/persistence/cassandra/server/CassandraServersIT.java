@@ -26,7 +26,7 @@ class CassandraServersIT {
     @TempDir
     private Path folder;
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void one_server_can_be_frozen_killed_and_restarted() throws IOException {
         var progress = new ArrayList<String>();
@@ -52,7 +52,7 @@ class CassandraServersIT {
         }
     }
 
-    @Tag("long")
+    @Tag("servers")
     @Test
     void three_servers_form_a_cluster_and_a_killed_one_can_rejoin() throws IOException {
         var options = CassandraOptions.standard().withHeapMegabytes(256).withCommitLogSync(CommitLogSync.BATCH);
