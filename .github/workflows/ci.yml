@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # These two run the long tests and the scan for advisories instead.
+  # These two run the later stages, hours of load, Kubernetes and the scan for advisories instead.
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
@@ -40,49 +40,55 @@ jobs:
           name: reports-jdk-${{ matrix.jdk }}
           path: "**/target/*-reports"
 
-  long-parts:
+  stage:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - id: list
-        shell: bash
-        run: .ci/long --list | jq -Rnr '[inputs | split(" ")[0]] | unique | "names=\(tojson)"' >>"$GITHUB_OUTPUT"
-
-  long:
-    needs: long-parts
-    runs-on: ubuntu-24.04
-    # A part has 30 minutes. The rest is for downloads, and for tests that fail by their time limits.
-    timeout-minutes: 60
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(needs.long-parts.outputs.names) }}
+        stage: [seeds, mutations, features, faults, servers, releases, nightly, benchmark]
         jdk: [17, 25]
     env:
       JAVA_HOME: /usr/lib/jvm/temurin-${{ matrix.jdk }}-jdk-amd64
-      PART: ${{ matrix.part }}
     steps:
       - uses: actions/checkout@v5
         with:
-          # Some parts build earlier releases.
+          # One stage builds earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - name: Test
-        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/long --part "$PART"
+        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/night ${{ matrix.stage }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: reports-${{ matrix.part }}-jdk-${{ matrix.jdk }}
-          path: "**/target/*-reports"
+          name: reports-${{ matrix.stage }}-jdk-${{ matrix.jdk }}
+          path: |
+            **/target/*-reports
+            target/stages
+
+  load:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [drill-sqlite, drill-postgres, drill-cassandra, kubernetes-postgres, kubernetes-cassandra]
+    env:
+      JAVA_HOME: /usr/lib/jvm/temurin-17-jdk-amd64
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Test
+        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/night ${{ matrix.job }}
 
   advisories:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

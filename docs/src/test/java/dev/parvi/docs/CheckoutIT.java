@@ -68,33 +68,39 @@ class CheckoutIT {
     @Test
     void a_failed_run_names_each_test_with_its_log_and_a_command_that_repeats_it() throws IOException {
         write("BrokenTest", "@Test void it_fails() { fail(\"the first reason\"); } @Test void it_passes() {}");
-        write("BrokenIT", "@Tag(\"long\") @Test void it_fails() { fail(\"the second reason\"); }");
+        write("BrokenIT", "@Tag(\"faults\") @Test void it_fails() { fail(\"the second reason\"); }");
 
         var unit = fails("./mvnw test -am -pl telemetry -Dtest=BrokenTest");
         assertThat(unit).contains("1 passed, 1 failed", "FAILED BrokenTest it_fails\n  the first reason");
         assertThat(checkout().resolve(found("log: +(\\S+)", unit))).content().contains("BrokenTest.java:");
         assertThat(fails(found("repeat: (.*)", unit))).contains("0 passed, 1 failed", "the first reason");
 
-        var ignored = fails("./mvnw verify -am -pl telemetry -Dtier=long -Dmaven.test.failure.ignore");
-        assertThat(ignored).contains("BUILD SUCCESS", "FAILED BrokenIT it_fails");
+        var ignored = succeeds("./mvnw verify -am -pl telemetry -Dstage=faults -Dmaven.test.failure.ignore");
+        assertThat(ignored).as("the verdict is Maven's").contains("BUILD SUCCESS", "FAILED BrokenIT it_fails");
         assertThat(fails(found("repeat: (.*)", ignored))).contains("0 passed, 1 failed", "the second reason");
     }
 
     @Test
-    void a_run_fails_if_its_test_is_missing_crashes_or_is_skipped_in_continuous_integration() throws IOException {
-        write("IdleIT", "@Tag(\"long\") @Disabled(\"needs a tool\") @Test void it_is_skipped() {}");
+    void a_stage_fails_if_its_tests_fail_crash_are_missing_or_are_skipped_in_continuous_integration()
+            throws IOException {
+        Files.writeString(checkout().resolve(".ci/install"), "# These tests need no programs.");
+        write("BrokenIT", "@Tag(\"faults\") @Test void it_fails() { fail(); }");
+        write("IdleIT", "@Tag(\"features\") @Disabled(\"needs a tool\") @Test void it_is_skipped() {}");
         write(
                 "LazyIT",
-                "@BeforeAll static void skip() { Assumptions.abort(); } @Tag(\"long\") @Test void it_runs() {}");
-        write("CrashingIT", "@Test void it_crashes() { Runtime.getRuntime().halt(3); }");
-        var run = "./mvnw verify -am -pl telemetry ";
+                "@BeforeAll static void skip() { Assumptions.abort(); } @Tag(\"features\") @Test void it_runs() {}");
+        write("CrashingIT", "@Tag(\"servers\") @Test void it_crashes() { Runtime.getRuntime().halt(3); }");
+        write("GoodIT", "@Tag(\"servers\") @Tag(\"nightly\") @Test void it_passes() {}");
 
-        assertThat(fails(run + "-Dtest=MisspeltTest")).contains("no test matches -Dtest=MisspeltTest");
-        assertThat(succeeds(run + "-Dtier=long"))
-                .contains("SKIPPED IdleIT it_is_skipped\n  needs a tool", "SKIPPED LazyIT");
-        assertThat(fails("CI=true " + run + "-Dtier=long")).contains("No test may be skipped");
-        assertThat(fails(run + "-Dtest=BackgroundTaskTest -Dit.test=CrashingIT -Dmaven.test.failure.ignore"))
-                .contains("a JVM of tests has crashed");
+        assertThat(fails(".ci/stages faults features servers benchmark nightly -am -pl telemetry"))
+                .contains("FAILED BrokenIT it_fails", "SKIPPED IdleIT it_is_skipped\n  needs a tool", "SKIPPED LazyIT")
+                .containsPattern("\nfaults .* FAILED, see.*\nfeatures .* passed with skipped.*\nservers .* FAILED, see")
+                .containsPattern("\nbenchmark .* FAILED, because no test has run\nnightly .* passed\n");
+        assertThat(fails("CI=true .ci/stages features -Pbuilt -am -pl telemetry"))
+                .contains("no test may be skipped")
+                .doesNotContain("Compiling ");
+        assertThat(succeeds("./mvnw verify -Pbuilt -am -pl telemetry -Dtest=MisspeltTest"))
+                .contains("no test matches -Dtest=MisspeltTest");
     }
 
     private void write(String name, String tests) throws IOException {
