@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import com.google.protobuf.Message;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.EntityProgress;
 import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.core.removal.Purger;
@@ -44,13 +45,13 @@ import scala.runtime.BoxedUnit;
 /**
  * Owns one entity, and connects its parts to Pekko Persistence. {@link EntityRecovery} rebuilds the state, {@link EntityCommands} decides and
  * answers commands, {@link SnapshotSchedule} chooses the snapshots, and {@link HistoryPurge} removes the history before a tombstone. The actor
- * stores the events, and reports each stored one to these parts in a fixed order.
+ * stores the events, and {@link EntityProgress} orders what must happen between a load or an append and the answers.
  *
  * <p>A failed write stops the actor, because its state in memory is ahead of the store. The next command starts a new actor, which recovers the
  * state. All parts run within the actor, and use its logger.
  */
 final class EntityActor<S extends Message, E extends Message> extends AbstractPersistentActor
-        implements EntityCommands.Host, HistoryPurge.Host {
+        implements EntityCommands.Host, HistoryPurge.Host, EntityProgress.Listener {
     private static final Logger log = LoggerFactory.getLogger(EntityActor.class);
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
@@ -62,6 +63,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final CommandPipeline<S, E> pipeline;
     private final EntityCommands commands;
     private final Sequencer<PendingCommand> sequencer;
+    private final EntityProgress progress;
     private final Watchers watchers = new Watchers();
     private final HistoryPurge purge = new HistoryPurge(this);
     private final IndexedEvents indexed;
@@ -86,6 +88,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.live = node.onStarted(type, persistenceId, getSelf());
         this.commands = new EntityCommands(this, node, name, live, pipeline);
         this.sequencer = commands.sequencer();
+        this.progress = new EntityProgress(commands, pipeline, sequencer, this);
         this.isPresumedNew = node.starts().take(persistenceId) && !recovery.isQuarantined();
         if (isPresumedNew) skippedLoads().add(persistenceId);
         else skippedLoads().remove(persistenceId);
@@ -176,19 +179,14 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         }
         recovery.onCompleted();
         var nanos = live.onRead(recovery.isQuarantined());
-        if (!sequencer.isUnconfirmed()) {
-            if (!isOurs(type) && node.store().mayGetLateAppend(persistenceId)) sequencer.expectLateAppend();
-            publish(pipeline.version().shownRevision());
-        }
-        sequencer.onStored(pipeline.revision());
+        progress.onLoaded();
         if (recovery.isQuarantined()) {
             node.quarantine().scheduleEnd(persistenceId, getContext());
             return;
         }
         node.prepare(pipeline);
         node.onRecovered(type, nanos);
-        if (pipeline.isDeleted()) purge.begin();
-        else save(snapshots.dueAfterRecovery(live.storedRevision()));
+        if (!pipeline.isDeleted()) save(snapshots.dueAfterRecovery(live.storedRevision()));
     }
 
     /** Pekko stops the actor after this. */
@@ -243,23 +241,21 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onEventStored(Object stored) {
         var event = stored instanceof OutgoingEvent outgoing ? outgoing.event() : (EventRecord) stored;
-        if (pipeline.state() instanceof ProcessState process)
-            node.turns()
-                    .onStored(
-                            new Logs.Entry(persistenceId, live.storedRevision() + 1, event),
-                            process,
-                            pipeline.revision() > live.storedRevision() + 1);
-        publish(ShownRevision.of(live.storedRevision() + 1, event.getGeneration())
-                .value());
-        if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
-        sequencer.onStored(live.storedRevision());
+        progress.onAppended(live.storedRevision() + 1, event);
         save(snapshots.dueAfterEvent(live.storedRevision()));
         watchers.onStored(live.shownRevision(), hasEnded(), this::sendHead);
         if (!isOurs(type)) node.onStored(type, persistenceId, live.storedRevision(), event);
         stopIfSettled();
     }
 
-    private void publish(long shownRevision) {
+    @Override
+    public void onProcessEvent(Logs.Entry event, ProcessState state, boolean isAhead) {
+        node.turns().onStored(event, state, isAhead);
+    }
+
+    @Override
+    public void publish(long revision, long generation) {
+        var shownRevision = ShownRevision.of(revision, generation).value();
         live.allowLocalQueries(!sequencer.mayFallBehind());
         live.onStored(shownRevision, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
     }
@@ -300,6 +296,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     // Deletion of the history before a tombstone
+
+    @Override
+    public void purgeHistory() {
+        if (!recovery.isQuarantined()) purge.begin();
+    }
 
     @Override
     public void confirmDeletion(PendingCommand deletion) {

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.pekko;
 
+import dev.parvi.core.outcomes.EntityProgress;
 import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.NotServing;
@@ -93,18 +94,14 @@ class JournalPlugin extends AsyncWriteJournal {
     /** An actor may restart while a write of its previous incarnation is in progress. It must see the result of that write. */
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String entity, long from) {
-        // The first append is fenced if the entity has events. It must still wait until no removed node can answer for
-        // the entity.
-        if (extension.isPresumedNew(entity))
-            return ScalaFutures.of(extension.ownership().awaitTakeOver().thenApply(permitted -> 0L));
+        if (extension.isPresumedNew(entity)) return ScalaFutures.of(EntityProgress.headOfNew(extension.ownership()));
         var write = unanswered.get(entity);
         if (write == null) return ScalaFutures.of(recover(entity));
         return ScalaFutures.of(write.handle((done, failure) -> entity).thenCompose(this::recover));
     }
 
-    /** It must also see all writes of a node that has lost the entity. */
     private CompletableFuture<Long> recover(String entity) {
-        return extension.ownership().awaitTakeOver().thenCompose(permitted -> store.recover(entity));
+        return EntityProgress.headToLoad(extension.ownership(), () -> store.recover(entity));
     }
 
     /** An append that exceeds the size of the whole queue would never be accepted. */

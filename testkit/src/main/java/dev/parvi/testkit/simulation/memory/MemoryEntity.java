@@ -3,8 +3,10 @@ package dev.parvi.testkit.simulation.memory;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.EntityProgress;
 import dev.parvi.core.outcomes.Owner;
 import dev.parvi.core.outcomes.Sequencer;
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
@@ -19,6 +21,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.ProcessState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +35,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One live copy of an entity on a store in memory. Like the actor of a node, it recovers, has one append under way at a time, and stops if one fails. */
-public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
+public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive, EntityProgress.Listener {
     public final CommandPipeline<?, ?> pipeline;
     private final String entity;
     private final Logs logs;
     private final Sequencer<Pending> sequencer;
+    private final EntityProgress progress;
     private final Queue<Unstored> appends = new ArrayDeque<>();
 
     /** The commands that wait for the recovery; null after it. */
@@ -51,6 +55,7 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
         this.logs = logs;
         this.pipeline = CommandPipeline.of(code, id, limits);
         this.sequencer = new Sequencer<>(this, pipeline);
+        this.progress = new EntityProgress(this, pipeline, sequencer, this);
     }
 
     /** Runs a task on the thread of the entity, after the current one. */
@@ -60,15 +65,17 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
 
     public void onRecovered() {}
 
-    public void onAppended(Logs.Entry last) {}
+    public void onAcknowledged(LogAppend append) {}
 
-    /** @param isNew false for the last event of the recovery */
-    public void onStored(long revision, boolean isNew) {}
+    @Override
+    public void onProcessEvent(Logs.Entry event, ProcessState state, boolean isAhead) {}
 
-    public final void recover(CompletableFuture<Void> permitted) {
+    @Override
+    public void purgeHistory() {}
+
+    public final void recover(Ownership ownership) {
         var history = new ArrayList<Logs.Entry>();
-        var read = permitted
-                .thenCompose(done -> logs.recover(entity))
+        var read = EntityProgress.headToLoad(ownership, () -> logs.recover(entity))
                 .thenCompose(head -> LogPages.all(logs, entity, 1, head, page -> {
                             history.addAll(page);
                             return Futures.done();
@@ -82,9 +89,9 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
     }
 
     /** Begins without a read, in place of {@link #recover}. */
-    public final void presumeNew(CompletableFuture<Void> permitted) {
+    public final void presumeNew(Ownership ownership) {
         sequencer.presumeNew();
-        when(permitted, (done, failure) -> {
+        when(EntityProgress.headOfNew(ownership), (head, failure) -> {
             if (failure != null) fail(failure);
             else onRead(List.of());
         });
@@ -99,11 +106,7 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
         onRecovered();
         var waiting = Objects.requireNonNull(early);
         early = null;
-        stored = pipeline.revision();
-        acknowledged = isUnconfirmed() ? null : pipeline.version();
-        if (!isUnconfirmed() && logs.mayGetLateAppend(entity)) sequencer.expectLateAppend();
-        onStored(stored, false);
-        sequencer.onStored(stored);
+        progress.onLoaded();
         waiting.forEach(this::receive);
     }
 
@@ -120,28 +123,33 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
     public final Runnable prepare(
             List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before) {
         return () -> {
-            appends.add(new Unstored(events, companions));
+            appends.add(new Unstored(new LogAppend(entity, before.revision(), events), companions));
             if (appends.size() == 1) appendNext();
         };
     }
 
-    private record Unstored(List<EventRecord> events, List<LogAppend> companions) {}
+    private record Unstored(LogAppend append, List<LogAppend> companions) {}
 
     private void appendNext() {
-        var events = appends.element().events;
-        when(logs.append(new LogAppend(entity, stored, events), appends.element().companions), (isStored, failure) -> {
+        var next = appends.element();
+        var events = next.append.events();
+        when(logs.append(next.append, next.companions), (isStored, failure) -> {
             if (!Boolean.TRUE.equals(isStored)) {
                 fail(failure != null ? failure : new NotServing("fence lost"));
                 return;
             }
-            appends.remove();
-            stored += events.size();
-            onAppended(new Logs.Entry(entity, stored, events.get(events.size() - 1)));
-            acknowledged = stored == pipeline.revision() ? pipeline.version() : null;
-            onStored(stored, true);
-            if (!appends.isEmpty()) appendNext();
-            sequencer.onStored(stored);
+            progress.onAppended(stored + events.size(), events.get(events.size() - 1));
         });
+    }
+
+    /** Also ends the append under way, if this is no load. The answers that follow may add further appends. */
+    @Override
+    public final void publish(long revision, long generation) {
+        stored = revision;
+        acknowledged = stored == pipeline.revision() ? pipeline.version() : null;
+        if (appends.isEmpty()) return;
+        onAcknowledged(appends.remove().append);
+        if (!appends.isEmpty()) appendNext();
     }
 
     @Override

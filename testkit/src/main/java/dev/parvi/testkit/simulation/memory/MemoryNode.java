@@ -5,6 +5,7 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.Aging;
 import dev.parvi.core.removal.Purger;
@@ -25,7 +26,6 @@ import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.EventRecord;
@@ -265,7 +265,7 @@ public final class MemoryNode implements EntityClient {
         // Nothing is restored here, and tests may expect the keys of consumers. Names would follow from random keys.
         copy.pipeline.nameEventsWhile(() -> false);
         alive.put(entity, copy);
-        copy.recover(Futures.done());
+        copy.recover(Ownership.ALWAYS);
         runSteps();
         return copy;
     }

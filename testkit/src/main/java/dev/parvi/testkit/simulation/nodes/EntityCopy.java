@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
@@ -35,9 +36,8 @@ final class EntityCopy extends MemoryEntity {
 
     static EntityCopy recover(SimulatedNode node, Cluster cluster, EntityCommand first) {
         var copy = new EntityCopy(node, cluster, first);
-        var permitted = node.ownership().awaitTakeOver();
-        if (node.newProcesses().presumes(first, cluster.loop().now())) copy.presumeNew(permitted);
-        else copy.recover(permitted);
+        if (node.newProcesses().presumes(first, cluster.loop().now())) copy.presumeNew(node.ownership());
+        else copy.recover(node.ownership());
         return copy;
     }
 
@@ -52,18 +52,21 @@ final class EntityCopy extends MemoryEntity {
     }
 
     @Override
-    public void onStored(long revision, boolean isNew) {
-        if (isNew) cluster.onAcknowledged(entity(), revision);
-        if (pipeline.isDeleted() && revision == pipeline.revision())
+    public void onAcknowledged(LogAppend append) {
+cluster.onAcknowledged(entity(), append.expectedHead() + append.events().size());
+}
+
+@Override
+public void purgeHistory() {
+var revision = pipeline.revision();
             when(Purger.isUnused(node.entityStore(), entity(), revision), (isUnused, failure) -> {
                 if (Boolean.TRUE.equals(isUnused)) when(logs().erase(entity(), revision - 1), (done, unremoved) -> {});
             });
     }
 
     @Override
-    public void onAppended(Logs.Entry last) {
-        if (pipeline.state() instanceof ProcessState process)
-            node.onStored(last, process, pipeline.revision() > last.revision());
+    public void onProcessEvent(Logs.Entry event, ProcessState state, boolean isAhead) {
+node.onStored(event, state, isAhead);
     }
 
     @Override
