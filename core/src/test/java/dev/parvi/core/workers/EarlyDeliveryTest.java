@@ -102,6 +102,16 @@ class EarlyDeliveryTest {
     }
 
     @Test
+    void a_carried_event_does_not_pass_an_earlier_event_whose_hint_was_lost() {
+        node.start().add("s1", 1).add("s1", 1);
+        node.carried.addAll(node.store.read("ledger/s1", 2, 2, 1).join());
+
+        node.hint("s1", 2).pass(0);
+
+        assertThat(node.received).containsExactly("s1/1", "s1/2");
+    }
+
+    @Test
     void one_hint_delivers_more_events_than_one_read_has() {
         node.start();
         for (var n = 0; n < 250; n++) node.add("s1", 1);

@@ -19,6 +19,7 @@ public final class EventLoop {
     private static final Pattern COPY = Pattern.compile("(export|standby):[-0-9a-f]{36}");
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+    private final long seed;
     private final SplittableRandom random;
     private final @Nullable List<String> trace;
     private long now;
@@ -30,8 +31,13 @@ public final class EventLoop {
 
     /** @param trace receives a line for everything that happens */
     public EventLoop(long seed, @Nullable List<String> trace) {
+        this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.trace = trace;
+    }
+
+    public long seed() {
+        return seed;
     }
 
     public long now() {

@@ -1,5 +1,7 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.logs.LogAppend;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.ownership.Roster;
 import dev.parvi.core.positions.Workers;
@@ -252,15 +254,23 @@ public final class Cluster {
     }
 
     private void alertAfter(long delay, String entity) {
-        loop.after(delay, () -> workersOf(entity).forEach(worker -> worker.hint(Map.of())));
+        loop.after(delay, () -> workersOf(entity).forEach(worker -> worker.hint(List.of())));
     }
 
     /** Sends the hint of an owner. Each message has its own delay, so they overtake each other. */
-    void onAcknowledged(String entity, long revision) {
+    void onAcknowledged(LogAppend append) {
         if (disk.isFeedPrompt()) return;
-        Runnable arrival = () -> workersOf(entity).forEach(worker -> worker.hint(Map.of(entity, revision)));
+        var events = new ArrayList<Logs.Entry>();
+        for (var event : append.events())
+            events.add(new Logs.Entry(append.log(), append.expectedHead() + events.size() + 1, event));
+        Runnable arrival = () -> workersOf(append.log()).forEach(worker -> worker.hint(events));
         loop.after(network.delay(), arrival);
         if (network.repeats()) loop.after(network.longDelay(), arrival);
+    }
+
+    /** Real hints leave out large events, so both kinds need seeds. With even seeds, each worker reads all hinted events itself. */
+    boolean hintsCarryEvents() {
+        return loop.seed() % 2 != 0;
     }
 
     private List<WorkerCopy> workersOf(String entity) {

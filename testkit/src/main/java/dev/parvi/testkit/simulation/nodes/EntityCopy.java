@@ -53,20 +53,20 @@ final class EntityCopy extends MemoryEntity {
 
     @Override
     public void onAcknowledged(LogAppend append) {
-cluster.onAcknowledged(entity(), append.expectedHead() + append.events().size());
-}
+        cluster.onAcknowledged(append);
+    }
 
-@Override
-public void purgeHistory() {
-var revision = pipeline.revision();
-            when(Purger.isUnused(node.entityStore(), entity(), revision), (isUnused, failure) -> {
-                if (Boolean.TRUE.equals(isUnused)) when(logs().erase(entity(), revision - 1), (done, unremoved) -> {});
-            });
+    @Override
+    public void purgeHistory() {
+        var revision = pipeline.revision();
+        when(Purger.isUnused(node.entityStore(), entity(), revision), (isUnused, failure) -> {
+            if (Boolean.TRUE.equals(isUnused)) when(logs().erase(entity(), revision - 1), (done, unremoved) -> {});
+        });
     }
 
     @Override
     public void onProcessEvent(Logs.Entry event, ProcessState state, boolean isAhead) {
-node.onStored(event, state, isAhead);
+        node.onStored(event, state, isAhead);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.ownership.Ownership;
@@ -35,6 +36,7 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
     private final List<EventConsumer<?>> consumers;
     private final DeliveryStore store;
     private final DeliveryStore entityStore;
+    private final HintedReads hintedReads;
     private final Map<String, EntityCopy> entities = new LinkedHashMap<>();
     private final NewProcesses newProcesses = new NewProcesses();
     private final Map<String, OwnedTurns> turns = new HashMap<>();
@@ -64,6 +66,7 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
         var connection = new StoreConnection(this, cluster).store();
         this.store = cluster.application().surroundings().workerStores().apply(connection);
         this.entityStore = cluster.application().surroundings().entityStores().apply(connection);
+        this.hintedReads = new HintedReads(store);
     }
 
     /** Runs a task on this node: after its pause, and never after its crash. */
@@ -194,6 +197,10 @@ public final class SimulatedNode implements ProcessOwner, SenderClock {
 
     DeliveryStore store() {
         return store;
+    }
+
+    HintedReads hintedReads() {
+        return hintedReads;
     }
 
     DeliveryStore entityStore() {

@@ -1,8 +1,10 @@
 package dev.parvi.testkit.simulation.nodes;
 
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerLoop;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.core.workers.Worker;
@@ -12,7 +14,8 @@ import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.testkit.simulation.checks.Lines;
 import dev.parvi.testkit.simulation.loop.Network;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +60,19 @@ final class WorkerCopy extends SimulatedHost {
         wake();
     }
 
-    /** Hints get lost, and may be late or repeated. */
-    void hint(Map<String, Long> revisions) {
-        if (hintsPercent > 0 && loop.chance(hintsPercent)) worker.hint(revisions, new Tick(node.millis(), loop.now()));
+    /** Takes the events of one append, or none to announce a change of the feed. Hints get lost, and may be late or repeated. */
+    void hint(List<Logs.Entry> events) {
+        if (hintsPercent > 0 && loop.chance(hintsPercent)) {
+            events.forEach(hintedReads()::add);
+            var revisions = events.stream().collect(Collectors.toMap(Logs.Entry::log, Logs.Entry::revision, Math::max));
+            worker.hint(revisions, new Tick(node.millis(), loop.now()));
+        }
         alert();
+    }
+
+    @Override
+    public HintedReads hintedReads() {
+        return cluster.hintsCarryEvents() ? node.hintedReads() : new HintedReads(store());
     }
 
     @Override
