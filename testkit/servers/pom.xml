@@ -13,6 +13,7 @@
   <description>Real Cassandra, PostgreSQL and Kafka servers for tests, and a JUnit extension.</description>
 
   <dependencies>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope><optional>true</optional></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

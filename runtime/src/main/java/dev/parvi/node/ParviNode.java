@@ -193,7 +193,7 @@ public final class ParviNode implements AutoCloseable {
         /**
          * Starts a node, and waits until it is a member of its cluster and entities answer.
          *
-         * @throws NodeException if a setting is wrong, a port or the store cannot be used, or the node is not ready within {@code
+         * @throws NodeException if a setting is wrong, a port or the store cannot be used, or the start makes no progress for {@code
          *     parvi.node.formation.give-up-after}. It has then released everything
          */
         public ParviNode start() {

@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.startup.StartWait;
 import dev.parvi.entity.Entity;
 import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.LocalClient;
@@ -11,6 +12,7 @@ import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.NodeSetup;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.management.NodeComponents;
@@ -93,23 +95,31 @@ public final class Node implements AutoCloseable {
                 ServedCode.typesOf(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
     }
 
-    /** Waits until entities respond. Throws {@link StartFailure} if this takes longer than {@code give-up-after}. */
+    /** Waits until entities respond. Throws {@link StartFailure} after {@code give-up-after} without progress. */
     public void awaitReady() {
         await(Readiness.Verdict::isReady);
     }
 
     private void await(Predicate<Readiness.Verdict> isEnough) {
+        try (var log = StartLog.begin(Readiness.NO_MEMBER.reason())) {
+            await(isEnough, log);
+        }
+    }
+
+    private void await(Predicate<Readiness.Verdict> isEnough, StartLog log) {
         var timeout = components.settings().formation().giveUpAfter();
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var start = StartWait.inThisJvm(timeout);
         var verdict = readiness.check();
         var explainedAt = System.nanoTime();
         while (!isEnough.test(verdict)) {
-            if (verdict.equals(Readiness.WARMING_UP)) deadline = System.nanoTime() + timeout.toNanos();
-            if (System.nanoTime() > deadline) {
+            log.onStep(verdict.reason());
+            if (verdict.equals(Readiness.WARMING_UP)) start = StartWait.inThisJvm(timeout);
+            if (start.whyGiveUp().isPresent()) {
 
                 throw StartFailure.of(
                         StartFailure.Exit.JOIN,
-                        "The node was not ready within " + timeout.toSeconds() + "s: " + explain(verdict) + ".");
+                        "The node was not ready within " + start.elapsed().toSeconds() + "s: " + explain(verdict)
+                                + ".");
             }
             if (verdict.equals(Readiness.NO_MEMBER) && System.nanoTime() - explainedAt > EXPLAINED_EVERY.toNanos()) {
                 explainedAt = System.nanoTime();

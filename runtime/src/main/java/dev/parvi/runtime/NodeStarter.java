@@ -24,6 +24,7 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.consumers.NodeLimits;
@@ -83,9 +84,9 @@ final class NodeStarter {
     static Node start(Config config, UserCode code, Hosting hosting, @Nullable Consumer<BooleanSupplier> onStandby) {
         var termination = new NodeTermination();
         termination.thenRun(code::close);
-        try {
+        try (var log = StartLog.begin("the node checks its settings and opens its ports")) {
             return new NodeStarter(ServiceSettings.withManifest(config, code.entities()), hosting, termination)
-                    .start(code, onStandby);
+                    .start(code, onStandby, log);
         } catch (RuntimeException | Error failure) {
             var wasInterrupted = Thread.interrupted();
             termination.complete(Optional.empty());
@@ -94,7 +95,7 @@ final class NodeStarter {
         }
     }
 
-    private Node start(UserCode userCode, @Nullable Consumer<BooleanSupplier> onStandby) {
+    private Node start(UserCode userCode, @Nullable Consumer<BooleanSupplier> onStandby, StartLog log) {
         var http = all.http();
         if (hosting.servesClients()) Ports.requireFree(http.host(), http.port(), "parvi.http");
         if (hosting.servesClients() && http.grpcPort() > 0) Ports.requireFreeForGrpc(http.host(), http.grpcPort());
@@ -113,8 +114,10 @@ final class NodeStarter {
         var code = ServedCode.of(userCode, config, http);
         var roles = new ArrayList<>(code.roles(settings));
         if (backup.isPresent()) roles.add(NodeBackup.ROLE);
+        log.onStep("the node starts its actor system");
         var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
         var system = NodeActorSystem.create(NodeSettings.withRoles(forSystem, roles), settings, termination);
+        log.onStep("the node opens its store");
         var store = OpenedStore.connect(system);
         var journal = EventStoreExtension.of(system);
         var served = code.entitiesWithProbe();
@@ -128,12 +131,14 @@ final class NodeStarter {
         if (role.isStandby() && onStandby != null) {
             standby = new StandbyNode(system, all, code, signIn, role);
             onStandby.accept(stopping(standby));
+            log.close();
             standby.serve(management, metrics.join());
             role = RoleCheck.await(store, all, onWaiting);
         }
         if (!role.isPrimary()) throw RoleCheck.notPrimary(role);
         var opened = OpenedStore.open(store, all, directory, code);
 
+        log.onStep("the node starts its shard regions");
         var entry = new ClusterEntry(system, settings, directory);
         var inStore = entry.startMembership(store);
         var generation = new StoreGeneration(store, inStore.admitted()::isDone);
@@ -154,6 +159,7 @@ final class NodeStarter {
                 new StateReplayer(journal.plainStore(), journal.snapshots()),
                 all.sharding().limits().replyBytesMax());
         var history = new NodeHistory(journal, entities, queries, generation);
+        log.onStep("the node starts its API");
         var clients = serveClients(system, code, entities, history, generation, signIn, standby);
 
         var limits = new NodeLimits(system, all.limits());

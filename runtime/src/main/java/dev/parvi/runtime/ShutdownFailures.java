@@ -19,7 +19,7 @@ final class ShutdownFailures {
             CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,
-                    "The cluster did not admit this node within parvi.node.formation.give-up-after."),
+                    "The cluster did not admit this node within pekko.cluster.shutdown-after-unsuccessful-join-seed-nodes."),
             CoordinatedShutdown.incompatibleConfigurationDetectedReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,

@@ -1,5 +1,6 @@
 package dev.parvi.testkit;
 
+import dev.parvi.core.startup.StartWait;
 import dev.parvi.testkit.jvm.JavaCommands;
 import java.io.File;
 import java.io.IOException;
@@ -145,6 +146,10 @@ public final class ProcessNode implements TestNode {
         } catch (IOException failure) {
             throw new UncheckedIOException("the node could not be started again", failure);
         }
+    }
+
+    StartWait beginWait() {
+        return StartWait.of(process, START_MAX);
     }
 
     public long pid() {

@@ -1,15 +1,19 @@
 package dev.parvi.testkit;
 
+import dev.parvi.core.startup.LogTail;
+import dev.parvi.core.startup.StartWait;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /** A real node on free loopback ports, started by a test, in its own JVM or in that of the test. */
 public interface TestNode extends AutoCloseable {
-    /** The maximum time until a node answers its first request. */
+    /** How long a node may make no progress before it answers its first request. */
     Duration START_MAX = Duration.ofSeconds(180);
 
     /** Starts a small process on a data folder, with further arguments of {@code parvi run}. Does not wait until it is ready. */
@@ -43,7 +47,7 @@ public interface TestNode extends AutoCloseable {
     /** Kills this node and starts it again with the same data and ports. Does not wait until it is ready. */
     TestNode restart();
 
-    /** Waits until the node is ready. Fails with the last lines of its log if it ends or takes too long. */
+    /** Waits until the node is ready. Fails with the last lines of its log if it ends or makes no progress. */
     default TestNode awaitReady() {
         awaitAnswer("GET", managementUrl() + "/ready", "");
         return this;
@@ -51,19 +55,26 @@ public interface TestNode extends AutoCloseable {
 
     /** Repeats a request until the status is 2xx. Returns the time since the start of the node. */
     default Duration awaitAnswer(String method, String url, String body) {
-        var begun = System.nanoTime();
-        while (System.nanoTime() - begun < START_MAX.toNanos()) {
+        var start = this instanceof ProcessNode own ? own.beginWait() : StartWait.inThisJvm(START_MAX);
+        while (true) {
             if (!isAlive()) throw new NotStarted("the node ended:\n" + logged());
             try {
-                if (send(method, url, body).statusCode() / 100 == 2) return sinceStart();
+                var status = send(method, url, body).statusCode();
+                if (status / 100 == 2) return sinceStart();
+                // The management port answers long before the end of a start.
+                if (status != HttpURLConnection.HTTP_UNAVAILABLE && !url.startsWith(managementUrl())) start.onStarted();
             } catch (IOException notYet) {
                 // The node does not listen yet.
             }
+            var reason = start.whyGiveUp();
+            if (reason.isPresent())
+                throw new NotStarted("no answer from " + url + ", and the node " + reason.get() + ":\n" + logged());
+            start.dueReport()
+                    .ifPresent(report -> LoggerFactory.getLogger(TestNode.class)
+                            .warn("The node at {} {}; {}", url(), report, LogTail.describe(log())));
             // Frequent requests would take CPU time from nodes that start slowly. The result is at most 2 % late.
-            JsonRequests.pause(
-                    Duration.ofNanos((System.nanoTime() - begun) / 50).plusMillis(10));
+            JsonRequests.pause(Duration.ofMillis(Math.min(1_000, start.elapsed().toMillis() / 50 + 10)));
         }
-        throw new NotStarted("no answer within " + START_MAX + ":\n" + logged());
     }
 
     /** The node ended before it answered, or took too long. */

@@ -9,6 +9,7 @@ import dev.parvi.process.DurableProcess;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.config.StartLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,7 +84,12 @@ public final class UserCode implements AutoCloseable {
      */
     public static UserCode load(LayeredSettings layers, ListedClasses listed, List<Object> given) {
         return filled(layers, code -> {
-            code.addAll(listed, given);
+            var log = StartLog.begin("the node creates its entities and consumers");
+            try {
+                code.addAll(listed, given);
+            } finally {
+                log.close();
+            }
             // A misspelt key is the likely reason for a missing one.
             code.instances.warnings().forEach(LOG::warn);
             code.instances.requireUsable();

@@ -19,7 +19,7 @@ import org.apache.pekko.discovery.Lookup;
  * @param dns the name of SRV records that list these addresses; empty for none
  * @param kubernetes the labels of pods that are nodes, as {@code name=value,name=value}; empty for none
  * @param required the number of contact points that must respond before a cluster is founded, at least 1
- * @param giveUpAfter the time after which a node that is not a member gives up
+ * @param giveUpAfter the time without progress after which a starting node gives up
  */
 public record FormationSettings(
         List<String> contactPoints, String dns, String kubernetes, int required, Duration giveUpAfter) {

@@ -2,6 +2,8 @@ package dev.parvi.runtime.command;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.parvi.core.startup.LogTail;
+import dev.parvi.core.startup.StartWait;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One node of {@code parvi cluster}: a child process with the same JVM, options and class path as this one. */
 final class ChildNode {
@@ -63,15 +66,19 @@ final class ChildNode {
         }
     }
 
-    /** Waits until the node is ready, and returns the line for the user. */
-    String awaitReady(MemberDirectory directory, NodeSettings settings) throws InterruptedException {
-        var giveUpAfter = settings.formation().giveUpAfter();
+    /**
+     * Waits until the node is ready, and returns the line for the user.
+     *
+     * @param progress receives lines about a slow start
+     */
+    String awaitReady(MemberDirectory directory, NodeSettings settings, Consumer<String> progress)
+            throws InterruptedException {
         var tls = settings.managementTls();
         var builder = HttpClient.newBuilder();
         tls.folder().ifPresent(folder -> builder.sslContext(folder.contextForItself()));
         var client = builder.build();
-        long deadline = System.nanoTime() + giveUpAfter.toNanos();
-        while (System.nanoTime() < deadline) {
+        var start = StartWait.of(process, settings.formation().giveUpAfter());
+        while (true) {
             if (!process.isAlive()) throw startFailure();
             var contactPoint = directory.live().stream()
                     .filter(member -> member.pid() == process.pid())
@@ -81,11 +88,22 @@ final class ChildNode {
             if (http.isPresent()) {
                 return label() + "  " + http.get() + "  management " + contactPoint.orElseThrow();
             }
+            var reason = start.whyGiveUp();
+            if (reason.isPresent()) throw giveUp(reason.get());
+            start.dueReport()
+                    .ifPresent(report ->
+                            progress.accept("Node " + number + " " + report + "; " + LogTail.describe(log) + "."));
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
-        throw StartFailure.of(
+    }
+
+    /** Kills the process, because a frozen one would not react to {@link #stop}. */
+    private StartFailure giveUp(String reason) {
+        process.destroyForcibly();
+        return StartFailure.of(
                 StartFailure.Exit.JOIN,
-                "Node " + number + " was not ready within " + giveUpAfter.toSeconds() + "s; see " + log + ".");
+                "Node " + number + " is not ready, and " + reason + "; " + LogTail.describe(log) + "; see " + log
+                        + ".");
     }
 
     /** Returns the URL for clients if the node is ready. */

@@ -80,7 +80,8 @@ final class ClusterCommand implements Callable<Integer> {
             }
             var out = spec.commandLine().getOut();
             for (var child : children) {
-                out.println(child.awaitReady(directory, settings));
+                out.println(
+                        child.awaitReady(directory, settings, spec.commandLine().getErr()::println));
                 out.flush();
             }
             children.forEach(child -> child.onExit(() -> reportEnd(child, out)));

@@ -54,6 +54,7 @@ public final class OneJvm implements AutoCloseable {
             var managementPort = TestNode.freePort();
             var all = new ArrayList<>(List.of("--port", "" + port, "--management-port", "" + managementPort));
             all.addAll(List.of("--data", folder.toString(), "--set", "parvi.node.name=" + name));
+            all.addAll(List.of("--set", "parvi.node.formation.give-up-after=" + TestNode.START_MAX.toSeconds() + "s"));
             all.addAll(REGISTERS_AT_START);
             all.addAll(KEEPS_JVM_RUNNING);
             all.addAll(ENDS_SOON);

@@ -1,5 +1,7 @@
 package dev.parvi.servers.kafka;
 
+import dev.parvi.core.startup.LogTail;
+import dev.parvi.core.startup.StartWait;
 import dev.parvi.servers.UnixProcesses;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A real Kafka broker on 127.0.0.1, which is also its own controller. It ends at the latest with this process. If the folder was used before, it
@@ -192,14 +195,17 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     private void awaitServing() {
-        var end = System.nanoTime() + START_MAX.toNanos();
+        var start = StartWait.of(process, START_MAX);
         while (!accepts()) {
             if (!isAlive()) throw new KafkaFailure("Kafka ended while it was starting; see " + log() + ".");
-            if (System.nanoTime() > end) {
+            var reason = start.whyGiveUp();
+            if (reason.isPresent()) {
                 kill();
-                throw new KafkaFailure(
-                        "Kafka did not start within " + START_MAX.toSeconds() + " s; see " + log() + ".");
+                throw new KafkaFailure("Kafka did not start, and " + reason.get() + "; see " + log() + ".");
             }
+            start.dueReport()
+                    .ifPresent(report -> LoggerFactory.getLogger(KafkaServer.class)
+                            .warn("Kafka {}; {}", report, LogTail.describe(log())));
         }
     }
 
@@ -255,8 +261,9 @@ public final class KafkaServer implements AutoCloseable {
             var jars = Path.of(System.getProperty(
                     "parvi.kafka.lib", ours.resolveSibling("kafka").toString()));
             if (!Files.isDirectory(jars))
-                throw new KafkaFailure("Kafka is not in " + jars + ": fetch it with ./mvnw -pl runtime/kafka "
-                        + "antrun:run@kafka, and set its folder with -Dparvi.kafka.lib.");
+                throw new KafkaFailure(
+                        "Kafka is not in " + jars + ": fetch it with ./mvnw -pl runtime/kafka "
+                                + "-am -Dmaven.test.skip -Dservers.phase=package package, and set its folder with -Dparvi.kafka.lib.");
             return ours + File.pathSeparator + jars.resolve("*");
         } catch (URISyntaxException e) {
             throw new IllegalStateException("The class path has an entry that is not a file", e);

@@ -13,6 +13,7 @@ import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.management.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -105,7 +106,7 @@ public final class LogSetup {
     }
 
     /**
-     * Configures logging for {@code parvi dev}: Parvi shows only warnings and errors, and exceptions have only the lines of the author's code.
+     * Configures logging for {@code parvi dev}: Parvi shows only warnings, errors and slow starts, and exceptions have only the lines of the author's code.
      *
      * @param loader the name of the class loader of this code
      */
@@ -114,6 +115,7 @@ public final class LogSetup {
         install(layout instanceof HumanLayout ? new ShortTraceLayout(loader) : layout);
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         context.getLogger("dev.parvi").setLevel(Level.WARN);
+        context.getLogger(StartLog.class).setLevel(Level.INFO);
         // Warnings about delays are of no use with one node, which restarts frequently.
         context.getLogger("org.apache.pekko.cluster").setLevel(Level.ERROR);
     }

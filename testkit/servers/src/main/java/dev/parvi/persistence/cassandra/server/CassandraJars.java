@@ -19,7 +19,8 @@ final class CassandraJars {
                 System.getProperty(PROPERTY, ours.resolveSibling("cassandra").toString()));
         if (!isInstalled(folder))
             throw new CassandraFailure("Cassandra is not in " + folder + ": fetch it with ./mvnw -pl "
-                    + "testkit/servers antrun:run@cassandra, or set its folder with -D" + PROPERTY + ".");
+                    + "testkit/servers -am -Dmaven.test.skip -Dservers.phase=package package, or set its folder with -D"
+                    + PROPERTY + ".");
         return ours + File.pathSeparator + folder.resolve("*");
     }
 

@@ -1,5 +1,7 @@
 package dev.parvi.persistence.cassandra.server;
 
+import dev.parvi.core.startup.LogTail;
+import dev.parvi.core.startup.StartWait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -11,11 +13,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The process of one server, with its folder. It can be started again after its end. */
 final class ServerProcess {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    /** The time limit of a start. If the process ends, the start fails at once. */
+    /** How long a start may make no progress. If the process ends, the start fails at once. */
     private static final Duration START_MAX = Duration.ofMinutes(10);
 
     private static final String READY = "Startup complete";
@@ -95,15 +98,19 @@ final class ServerProcess {
     }
 
     private void await(String text, String what) {
-        long deadline = current().startedNanos + START_MAX.toNanos();
+        var start = StartWait.of(current().process, START_MAX);
         while (!current().log.contains(text)) {
             if (!isAlive())
                 throw new CassandraFailure("Node " + number + " of Cassandra ended with "
                         + current().process.exitValue() + " while starting: "
                         + log().lastError().orElse("it logged no error") + "; see " + logFile() + ".");
-            if (System.nanoTime() > deadline)
-                throw new CassandraFailure("Node " + number + " of Cassandra did not " + what + " within "
-                        + START_MAX.toSeconds() + "s; see " + logFile() + ".");
+            var reason = start.whyGiveUp();
+            if (reason.isPresent())
+                throw new CassandraFailure("Node " + number + " of Cassandra did not " + what + ", and " + reason.get()
+                        + "; see " + logFile() + ".");
+            start.dueReport()
+                    .ifPresent(report -> LoggerFactory.getLogger(CassandraServers.class)
+                            .warn("Node {} of Cassandra {}; {}", number, report, LogTail.describe(logFile())));
             pause();
         }
     }
