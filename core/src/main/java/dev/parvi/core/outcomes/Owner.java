@@ -37,7 +37,7 @@ public interface Owner<P> {
 
     /**
      * Prepares one atomic append of the events that have just led from this version to that of the pipeline. The result starts it. Appends are
-     * stored in the order of their start, and each stored event is reported to {@link EntityProgress#onAppended}.
+     * stored in the order of their start, and each stored event is reported to {@link Sequencer#onStored}.
      *
      * @param companions a part of the same append
      */

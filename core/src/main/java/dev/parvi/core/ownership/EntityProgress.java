@@ -1,7 +1,8 @@
-package dev.parvi.core.outcomes;
+package dev.parvi.core.ownership;
 
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.outcomes.Owner;
+import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
