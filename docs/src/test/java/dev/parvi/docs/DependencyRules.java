@@ -59,7 +59,7 @@ final class DependencyRules {
                             "core",
                             "http",
                             "runtime")),
-            Map.entry("servers", Set.of()),
+            Map.entry("servers", Set.of("core")),
             Map.entry(
                     "runtime",
                     Set.of(

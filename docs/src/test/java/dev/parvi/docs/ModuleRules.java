@@ -26,6 +26,7 @@ final class ModuleRules {
             // The command imports journals from Cassandra, and starts servers for developers.
             Map.entry("runtime/command", List.of("runtime", "persistence/cassandra", "testkit/servers")),
             Map.entry("testkit", List.of("core")),
+            Map.entry("testkit/servers", List.of("core")),
             Map.entry("testkit/cluster", List.of("testkit", "runtime/command")),
             Map.entry("testkit/drill", List.of("testkit/cluster")),
             Map.entry("samples", List.of("entity")));

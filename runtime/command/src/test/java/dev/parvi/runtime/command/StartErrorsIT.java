@@ -211,7 +211,8 @@ class StartErrorsIT {
     private void assertFailure(int code, String expected, String... arguments) throws InterruptedException {
         try (var child = ParviProcess.start(folder, withData(arguments))) {
             assertThat(child.awaitExit(WAIT_MAX)).as(child.out() + child.err()).isEqualTo(code);
-            assertSentence(child.err(), expected);
+            // On a busy machine, parvi cluster first reports the slow start.
+            assertSentence(child.err().replaceAll("(?m)^Node 1 is still starting .*\\R", ""), expected);
         }
     }
 
