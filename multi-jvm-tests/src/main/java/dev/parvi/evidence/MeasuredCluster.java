@@ -24,7 +24,7 @@ final class MeasuredCluster implements AutoCloseable {
     private static final Duration CALM = Duration.ofSeconds(3);
     private static final Duration SETTLED_MAX = Duration.ofSeconds(180);
 
-    private static final Pattern ADDRESS = Pattern.compile("\"address\":\"([^\"]+)\"");
+    
 
     private final TestCluster cluster;
 
@@ -48,7 +48,7 @@ final class MeasuredCluster implements AutoCloseable {
      * cluster.
      */
     Waits measure(Failure failure, Duration observationTime) {
-        var victim = byAge().get(failure.victimByAge());
+        var victim = cluster.byAge().get(failure.victimByAge());
         var others = NAMES.stream()
                 .filter(name -> !name.equals(victim))
                 .map(cluster::node)
@@ -70,7 +70,7 @@ final class MeasuredCluster implements AutoCloseable {
                 var load = SteadyLoad.start(KEYS, ready)) {
             spread();
             var begin = System.nanoTime();
-            for (var name : byAge()) {
+            for (var name : cluster.byAge()) {
                 cluster.apply(Fault.terminate(name));
                 replace(name);
             }
@@ -111,20 +111,6 @@ final class MeasuredCluster implements AutoCloseable {
 
     private static boolean seesAll(TestNode node) {
         return status(node).split("\"state\":\"Up\"", -1).length - 1 == NAMES.size();
-    }
-
-    /** Returns the names of the nodes, the oldest first. Each node lists the members in this order, after its own address. */
-    private List<String> byAge() {
-        var nameOf = new HashMap<String, String>();
-        for (var name : NAMES) nameOf.put(addresses(cluster.node(name)).get(0), name);
-        return addresses(cluster.node("A")).stream().skip(1).map(nameOf::get).toList();
-    }
-
-    private static List<String> addresses(TestNode node) {
-        return ADDRESS.matcher(status(node))
-                .results()
-                .map(found -> found.group(1))
-                .toList();
     }
 
     private static String status(TestNode node) {

@@ -89,7 +89,7 @@ final class BillingScenario {
             awaitCharges(RENEWALS / 3);
             var killedAt = System.currentTimeMillis();
             // The oldest node has the permits.
-            cluster.apply(Fault.kill("A"));
+            cluster.apply(Fault.kill(cluster.byAge().get(0)));
             var month = due.toString().substring(0, 7);
             awaitCharges(RENEWALS);
             eventually()

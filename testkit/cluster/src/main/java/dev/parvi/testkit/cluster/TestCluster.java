@@ -186,6 +186,21 @@ public final class TestCluster implements AutoCloseable {
         return List.copyOf(nodes.values());
     }
 
+    /**
+     * Returns the names of the running nodes, the oldest first. The oldest runs the shard coordinators, and may be any of the nodes that have
+     * started together. Waits until all running nodes report each other as members, and throws an {@link IllegalStateException} if they do
+     * not, as while one is frozen or cut off.
+     */
+    public List<String> byAge() {
+        var begun = System.nanoTime();
+        while (System.nanoTime() - begun < TestNode.START_MAX.toNanos() && !Thread.currentThread().isInterrupted()) {
+            var names = NodeAges.agreed(nodes);
+            if (names.isPresent()) return names.get();
+            pause(Duration.ofMillis(100));
+        }
+        throw new IllegalStateException("the running nodes do not report the same members in /status");
+    }
+
     /** Returns the client URL of a random node whose process is alive. */
     public String url() {
         var alive = nodes.values().stream().filter(TestNode::isAlive).toList();
