@@ -53,4 +53,9 @@
     <property name="format" value="^( +)@(?:Test|ParameterizedTest|RepeatedTest|TestFactory|Property|Example|FuzzTest)\b.*\n(?:\1[@ )}].*\n)*\1\w[^(\n]* [a-zA-Z0-9]+\("/>
     <property name="message" value="The name of a test is a_sentence."/>
   </module>
+  <module name="RegexpSingleline">
+    <property name="fileExtensions" value="java"/>
+    <property name="format" value="^ +@Property\b(?!.*seed = )"/>
+    <property name="message" value="A property needs a fixed seed, so that its verdict can be repeated."/>
+  </module>
 </module>

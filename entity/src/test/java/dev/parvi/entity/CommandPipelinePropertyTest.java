@@ -26,7 +26,7 @@ class CommandPipelinePropertyTest {
 
     record Step(String method, long amount, String key) {}
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void replay_of_any_accepted_history_gives_the_same_entity(@ForAll("histories") List<Step> history) {
         var live = new Run();
         history.forEach(live::send);
@@ -34,7 +34,7 @@ class CommandPipelinePropertyTest {
         assertThat(observableState(live.replayed())).isEqualTo(observableState(live.pipeline));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void replay_from_a_snapshot_anywhere_gives_the_same_entity(
             @ForAll("histories") List<Step> before, @ForAll("histories") List<Step> after) {
         var live = new Run();
@@ -50,7 +50,7 @@ class CommandPipelinePropertyTest {
         assertThat(observableState(rebuilt)).isEqualTo(observableState(live.pipeline));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void the_same_key_twice_in_a_row_changes_nothing(
             @ForAll("histories") List<Step> history, @ForAll("steps") Step step) {
         var live = new Run();
@@ -66,7 +66,7 @@ class CommandPipelinePropertyTest {
             assertThat(((CommandOutcome.Completed) second).reply()).isEqualTo(completed.reply());
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void a_command_that_is_not_completed_changes_nothing(
             @ForAll("histories") List<Step> history, @ForAll("steps") Step step) {
         var live = new Run();
@@ -78,7 +78,7 @@ class CommandPipelinePropertyTest {
     }
 
     /** Any of the events before the tombstone may be missing, and any snapshot may still exist. */
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void a_deleted_entity_has_no_state(
             @ForAll("histories") List<Step> before,
             @ForAll("histories") List<Step> after,

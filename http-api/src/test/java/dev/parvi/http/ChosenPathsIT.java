@@ -311,7 +311,7 @@ class ChosenPathsIT {
         return SERVER.http.send(request.build(), BodyHandlers.ofByteArray());
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_path_is_answered(@ForAll @From("paths") String path) {
         assertThat(SERVER.raw("GET /v1/tills/" + path + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                 .matches("(?s)HTTP/1.1 [234].*");

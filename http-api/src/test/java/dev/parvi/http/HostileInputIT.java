@@ -36,38 +36,38 @@ class HostileInputIT {
                 + "\r\n\r\n" + body;
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_bytes_as_json(@ForAll byte[] body) {
         requireNoFailure(SERVER.raw(post("keep", "", new String(body, StandardCharsets.ISO_8859_1))));
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void nearly_json(@ForAll @From("nearlyJson") String body) {
         requireNoFailure(SERVER.raw(post("keep", "", body)));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_bytes_as_protobuf(@ForAll byte[] body) {
         requireNoFailure(SERVER.raw(
                 post("keep", "Content-Type: application/protobuf\r\n", new String(body, StandardCharsets.ISO_8859_1))));
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void any_path(@ForAll @From("paths") String path) {
         requireNoFailure(SERVER.raw("GET " + path + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_query(@ForAll @From("queries") String query) {
         requireNoFailure(SERVER.raw("GET /wallet/a/show?" + query + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_header_value(@ForAll @From("headers") String name, @ForAll @From("latin") String value) {
         requireNoFailure(SERVER.raw(post("deposit", name + ": " + value + "\r\n", "{}")));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void any_bytes_at_all(@ForAll byte[] bytes) {
         var answer = SERVER.raw((new String(bytes, StandardCharsets.ISO_8859_1) + "\r\n\r\n"));
         assertThat(answer).doesNotStartWith("HTTP/1.1 5");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests properties of all templates and paths. */
 class PathPropertiesTest {
-    @Property
+    @Property(seed = "1")
     void expanded_templates_match_again(@ForAll("texts") String one, @ForAll("texts") String other) {
         var template = PathTemplate.of("/v1/{a}/m/{b.c}:go");
         var path = template.fill(Map.of("a", one, "b.c", other)::get);
@@ -31,7 +31,7 @@ class PathPropertiesTest {
         assertThat(find(template, path)).isEqualTo(Map.of("a", one, "b.c", other));
     }
 
-    @Property
+    @Property(seed = "1")
     void expanded_templates_with_many_segments_match_again(@ForAll("longTexts") String text) {
         var template = PathTemplate.of("/v1/{a=**}");
 
@@ -101,7 +101,7 @@ class PathPropertiesTest {
         return fitting;
     }
 
-    @Property
+    @Property(seed = "1")
     void the_most_specific_of_compatible_templates_is_found(
             @ForAll("manyTemplates") List<String> texts, @ForAll("paths") String path) {
         var tree = new PathTree<PathTemplate>();
@@ -123,7 +123,7 @@ class PathPropertiesTest {
                             .isTrue());
     }
 
-    @Property
+    @Property(seed = "1")
     void an_arbitrary_path_causes_no_unexpected_error(@ForAll String path) {
         var template = PathTemplate.of("/{a}/{b=**}");
         var tree = new PathTree<String>();

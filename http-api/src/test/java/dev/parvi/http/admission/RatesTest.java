@@ -49,7 +49,7 @@ class RatesTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void no_key_exceeds_the_rate_and_its_burst(
             @ForAll @DoubleRange(min = 2, max = 500) double perSecond,
             @ForAll @IntRange(min = 1, max = 300) int stepMillis) {

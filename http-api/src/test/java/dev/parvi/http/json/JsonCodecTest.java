@@ -65,7 +65,7 @@ class JsonCodecTest {
                 .print(message);
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void each_codec_reads_the_output_of_the_other(@ForAll("messages") Everything message)
             throws InvalidProtocolBufferException {
         assertThat(theirs(ours(message))).isEqualTo(message);

@@ -45,13 +45,13 @@ class ReplayRuleTest {
         if (system != null) system.terminate();
     }
 
-    @Property(tries = 400)
+    @Property(tries = 400, seed = "1")
     void the_rule_delivers_what_pekkos_filter_delivers(
             @ForAll("journals") List<JournalEvent> events, @ForAll("filters") Filter filter) {
         assertThat(kept(events, filter, false)).isEqualTo(theirs(events, filter));
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void deciding_early_changes_nothing_when_numbers_only_grow(
             @ForAll("journals") List<JournalEvent> events, @ForAll("filters") Filter filter) {
         var sorted = events.stream()

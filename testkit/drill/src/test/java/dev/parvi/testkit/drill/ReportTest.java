@@ -53,7 +53,7 @@ class ReportTest {
                 .doesNotContain("\u0000");
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void escaped_text_is_read_as_it_was(@ForAll String text) throws Exception {
         var read = xml("<p>" + DrillReport.escaped(text) + "</p>")
                 .getDocumentElement()

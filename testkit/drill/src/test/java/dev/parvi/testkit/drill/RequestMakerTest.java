@@ -26,7 +26,7 @@ class RequestMakerTest {
 
     private final RequestMaker maker = new RequestMaker(RULES);
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void random_requests_are_valid_for_protobuf_and_for_nodes(@ForAll long seed) throws Exception {
         var made = maker.make(TurnRequest.getDefaultInstance(), new Random(seed));
         var json = DrillRequests.toJson(made);
@@ -43,7 +43,7 @@ class RequestMakerTest {
         assertThat(byNode.build()).isEqualTo(made);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void a_seed_determines_the_request(@ForAll long seed) {
         assertThat(maker.make(TurnRequest.getDefaultInstance(), new Random(seed)))
                 .isEqualTo(maker.make(TurnRequest.getDefaultInstance(), new Random(seed)));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ScheduleTest {
     private static final Set<Needs> ALL = EnumSet.allOf(Needs.class);
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void a_seed_determines_the_schedule(
             @ForAll long seed,
             @ForAll @IntRange(min = 10, max = 1200) int seconds,
@@ -30,7 +30,7 @@ class ScheduleTest {
         assertThat(schedule(seed, seconds, nodes, ALL)).isEqualTo(schedule(seed, seconds, nodes, ALL));
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void the_faults_of_a_ring_come_first(@ForAll long seed) {
         assertThat(schedule(seed, 600, 3, ALL).episodes().subList(0, 2))
                 .extracting(Episode::kind)
@@ -44,7 +44,7 @@ class ScheduleTest {
         assertThat(all).hasSize(100);
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void every_fault_is_repaired_within_its_episode(
             @ForAll long seed,
             @ForAll @IntRange(min = 10, max = 1200) int seconds,
@@ -59,7 +59,7 @@ class ScheduleTest {
         }
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void faults_only_affect_nodes_of_the_cluster(@ForAll long seed, @ForAll @IntRange(min = 1, max = 9) int nodes) {
         for (var episode : schedule(seed, 900, nodes, ALL).episodes()) {
             var names = TestCluster.names(episode.kind() == FaultKind.SCALE ? nodes + 2 : nodes);
@@ -68,7 +68,7 @@ class ScheduleTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void without_network_faults_only_processes_fail(@ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int nodes) {
         var schedule = schedule(seed, 600, nodes, EnumSet.of(Needs.NODES, Needs.PROCESSES));
         assertThat(schedule.episodes()).isNotEmpty();
@@ -117,7 +117,7 @@ class ScheduleTest {
     }
 
     /** Half an hour is a typical duration of a drill. */
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void half_an_hour_contains_every_kind_of_fault(@ForAll long seed) {
         var kinds = schedule(seed, 1_800, 3, ALL).episodes().stream()
                 .map(Episode::kind)

@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.IntRange;
 
 /** Tests that correct histories pass, and that each fault in a history is detected by the responsible checker. */
 class JudgePropertyTest {
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void correct_histories_pass(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int steps) {
         var verdict = Script.random(new Random(seed), steps).verdict();
 
@@ -18,7 +18,7 @@ class JudgePropertyTest {
         assertThat(verdict.holds()).isTrue();
     }
 
-    @Property(tries = 2_000, maxDiscardRatio = 20)
+    @Property(tries = 2_000, maxDiscardRatio = 20, seed = "1")
     void every_fault_is_detected(
             @ForAll long seed, @ForAll @IntRange(min = 5, max = 60) int steps, @ForAll Mutation mutation) {
         var random = new Random(seed);

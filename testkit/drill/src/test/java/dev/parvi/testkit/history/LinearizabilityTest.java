@@ -106,7 +106,7 @@ class LinearizabilityTest {
         assertThat(Linearizability.search(correct, 0, STEPS_MAX).answer()).isEqualTo(Answer.NOT_LINEARIZABLE);
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void the_operations_of_a_register_are_linearizable(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int operations) {
         assertThat(Linearizability.search(correct(new Random(seed), operations, 4), 0, STEPS_MAX)
@@ -114,7 +114,7 @@ class LinearizabilityTest {
                 .isTrue();
     }
 
-    @Property(tries = 3_000)
+    @Property(tries = 3_000, seed = "1")
     void the_search_agrees_with_trying_all_orders(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 7) int operations) {
         var observed = arbitrary(new Random(seed), operations);
