@@ -15,8 +15,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs generated processes under all faults and restores, judges them by the provider's ledger, and shows that this finds broken engines. */
 @Tag("unit")
@@ -56,20 +54,6 @@ final class LedgerSimulationTest {
     @Test
     void each_sale_is_paid_once_across_a_restore() {
         restoredSales().run(SALES_SEEDS);
-    }
-
-    /** If the seed loses this case, a run of many seeds without {@code CommandRetries.forceLoad} finds another. */
-    @Test
-    void a_process_goes_on_after_an_append_has_landed_behind_its_owner() {
-        assertThat(simulation(Market.mixed()).repeat(8058)).anyMatch(line -> line.contains(".Report"));
-    }
-
-    /** In these seeds, a removed owner wakes up with a record of the worker that the store then refuses. */
-    @ParameterizedTest
-    @ValueSource(longs = {71466, 79093})
-    void an_owner_sends_no_command_whose_record_is_only_in_its_memory(long seed) {
-        assertThat(simulation(Market.mixed()).repeat(seed))
-                .anyMatch(line -> line.matches(".* stops errand/courier.* the write of a removed node"));
     }
 
     @Test

@@ -80,6 +80,25 @@ class DueTimersTest {
     }
 
     @Test
+    void a_replaced_worker_does_not_send_a_cancelled_command_that_its_successor_has_set_again() {
+        node.reactions.put("s/2", context -> context.cancel("end"));
+        schedule(60).start().pass(1);
+        var timer = timers().get(0);
+        node.add("s", 1).pass(50);
+        assertThat(timers()).isEmpty();
+
+        // The successor repeats the first event after a reset, and the worker does not notice it.
+        var successor = new PositionLog(node.store, CONSUMER, node.store.workerOf("ledger/s"));
+        var outdated = node.store.head(successor.name());
+        node.faults.put("recentHead", arguments -> arguments[0].equals(successor.name()) ? outdated : null);
+        successor.recoverHead().join();
+        successor.change(List.of(Schedule.Change.set(timer))).join();
+
+        assertThat(node.pass(20).sent).isEmpty();
+        assertThat(timers()).containsExactly(timer);
+    }
+
+    @Test
     void a_command_waits_while_the_store_reports_a_delay_of_the_feed() {
         node.reactions.put("s/2", context -> context.cancel("end"));
         schedule(60).start().kill().add("s", 1);

@@ -113,9 +113,8 @@ abstract class SerialHost implements TurnHost, LimitsHost, EntityClient {
     }
 
     final @Nullable Throwable runTurn(Errand release, String id, ProcessState state, boolean isForced) {
-        return Failures.of(TurnRunner.run(
-                new TurnRunner.Start(this, release, Objects.requireNonNull(turns.get(id)), state, isForced),
-                Activity.within("")));
+        return Failures.of(
+                TurnRunner.run(new TurnRunner.Start(this, release, turnOf(id), state, isForced), Activity.within("")));
     }
 
     /** Lets a new node run the tasks of a process, until they pause for long or the node crashes. */
@@ -158,7 +157,11 @@ abstract class SerialHost implements TurnHost, LimitsHost, EntityClient {
 
     /** Returns what {@code parvi verify} would report, or null. */
     final @Nullable Throwable rehearse(Errand release, String id, ProcessState state) {
-        return Failures.of(TurnRunner.rehearse(this, release, Objects.requireNonNull(turns.get(id)), state));
+        return Failures.of(TurnRunner.rehearse(this, release, turnOf(id), state));
+    }
+
+    final Logs.Entry turnOf(String id) {
+        return Objects.requireNonNull(turns.get(id));
     }
 
     final List<String> processes() {

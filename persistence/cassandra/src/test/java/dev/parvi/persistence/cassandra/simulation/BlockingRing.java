@@ -1,5 +1,7 @@
 package dev.parvi.persistence.cassandra.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
@@ -8,10 +10,12 @@ import dev.parvi.persistence.cassandra.FailingWriter;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A ring for tests that block. Each call of a store runs the simulation until the call has its result. */
@@ -43,7 +47,36 @@ final class BlockingRing {
         loop.await(failing.land()).join();
     }
 
-    private <T> T blocking(Class<T> type, T target) {
+    Replica replica(int number) {
+        return ring.servers().replicas().get(number);
+    }
+
+    /** Stops a replica during the action, so that the other two are the quorum. Its hints expire. */
+    <T> T without(int number, Supplier<T> action) {
+        replica(number).stop();
+        var result = action.get();
+        loop.sleep(POLL_MILLIS);
+        replica(number).start();
+        return result;
+    }
+
+    /** Returns the events that a new node loads. */
+    List<String> load(String entity) {
+        var events = new ArrayList<String>();
+        try (var store = open()) {
+            assertThat(store.recover(entity)).isCompleted();
+            assertThat(store.replay(
+                            entity,
+                            1,
+                            Long.MAX_VALUE,
+                            Long.MAX_VALUE,
+                            event -> events.add(event.record().toStringUtf8())))
+                    .isCompleted();
+        }
+        return events;
+    }
+
+    <T> T blocking(Class<T> type, T target) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     lock.lock();

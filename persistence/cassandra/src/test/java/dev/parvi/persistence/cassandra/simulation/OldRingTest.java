@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.Record;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.persistence.cassandra.lists.IndexClient;
 import dev.parvi.persistence.cassandra.lists.ListCql;
+import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -126,6 +131,34 @@ final class OldRingTest {
             ahead.addAndGet(Duration.ofMinutes(10).toMillis());
         }
         assertThat(entries()).hasSize(1_200).containsOnly("current");
+    }
+
+    @Test
+    void a_replica_that_has_missed_an_erasure_does_not_bring_the_entry_back() {
+        get(new IndexClient(store).change("a/1", 0, "name"));
+        assertThat(entries()).containsExactly("name");
+        var erasure =
+                StoredEvents.toRecord(EventRecord.newBuilder().setForgotten(2).build());
+        var append = new Append("a/1", 1, "w", List.of(new Record(erasure.bytes(), "", Set.of())));
+
+        get(simulated.without(2, () -> store.append(append)));
+        ring.servers().replicas().forEach(Replica::compact);
+        ring.servers().repair();
+
+        assertThat(entries()).isEmpty();
+    }
+
+    @Test
+    void the_tombstone_of_an_entry_does_not_hide_its_return_on_a_node_with_a_slow_clock() {
+        var index = new IndexClient(store);
+        get(index.change("a/1", 0, "open"));
+        get(index.change("a/1", 1, "closed"));
+        var slow = new StoreUser("slow", ring, simulated.stores, new Ledger(simulated.loop), stalled -> {});
+        slow.setClockError(-60_000);
+
+        get(simulated.loop.await(new IndexClient(slow.store()).change("a/1", 2, "open")));
+
+        assertThat(index.page("open", false, 10)).containsExactly("a/1");
     }
 
     private List<String> entries() {

@@ -15,6 +15,9 @@ final class PartitionData {
     private final Map<RowKey.Range, Long> deleted = new HashMap<>();
     private Cells statics = Cells.NONE;
 
+    /** The tombstones of rows that outlast a compaction. Reads do not return this mark. */
+    private final Map<RowKey, Cells> lasting = new HashMap<>();
+
     Cells statics() {
         return statics;
     }
@@ -36,6 +39,10 @@ final class PartitionData {
         return after != before;
     }
 
+    void makeLasting(RowKey key) {
+        lasting.put(key, row(key));
+    }
+
     boolean delete(RowKey.Range range, long time) {
         if (deleted.getOrDefault(range, Cells.NEVER) >= time) return false;
         deleted.put(range, time);
@@ -44,6 +51,7 @@ final class PartitionData {
 
     /** Returns whether the other data had anything new. */
     boolean merge(PartitionData other) {
+        other.lasting.forEach((key, tombstone) -> lasting.merge(key, tombstone, Cells::merge));
         var hasChanged = addStatics(other.statics);
         for (var row : other.rows.entrySet()) hasChanged |= add(row.getKey(), row.getValue());
         for (var range : other.deleted.entrySet()) hasChanged |= delete(range.getKey(), range.getValue());
@@ -83,6 +91,7 @@ final class PartitionData {
         rows.clear();
         deleted.clear();
         alive.forEach(row -> rows.put(row.getKey(), row.getValue()));
+        lasting.forEach(this::add);
     }
 
     void retain(Predicate<RowKey> keys, IntPredicate columns) {

@@ -52,7 +52,7 @@ final class Paxos {
         if (decided != null && !isCommitted) commit(quorum);
     }
 
-    private void decide(PartitionData mutation, List<Replica> quorum) {
+    void decide(PartitionData mutation, List<Replica> quorum) {
         decided = mutation;
         isCommitted = false;
         witnesses.clear();

@@ -27,6 +27,11 @@ final class Replica {
         tables.forEach((table, partitions) -> partitions.forEach((key, data) -> other.apply(table, key, data)));
     }
 
+    /** Drops the tombstones that the store has declared short-lived. */
+    void compact() {
+        partitions("list_entry").values().forEach(PartitionData::compact);
+    }
+
     boolean isUp() {
         return isUp && !isLost;
     }

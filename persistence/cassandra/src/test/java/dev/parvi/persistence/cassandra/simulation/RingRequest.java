@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.protocol.internal.ProtocolConstants;
+import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,6 +102,8 @@ record RingRequest(StatementKind kind, BoundStatement statement, List<RowKey> pa
         if (kind.verb.equals("DELETE") && kind.assignments.isEmpty()) {
             if (key.parts().size() < kind.table.clustering().size()) mutation.delete(range, time);
             else mutation.add(key, new Cells(new Cells.Cell[0], Cells.NEVER, time));
+            // The age of a tombstone counts from the time that its statement states.
+            if (statement.getNowInSeconds() * 1_000L > EventLoop.START_MILLIS) mutation.makeLasting(key);
             return;
         }
         var regular = new Cells.Cell[kind.table.columns().size()];

@@ -23,6 +23,7 @@ final class RingServers {
     private long repairedMillis;
     private long ids;
     private int views;
+    private boolean hasBootstrapped = true;
 
     /** For a {@link Flaw}: the system tables show a change only after this time. */
     private long lagMillis;
@@ -58,11 +59,28 @@ final class RingServers {
 
     /** The new server takes the place of a replica, with exactly its data and with the writes that are under way. */
     void join() {
+        join(true);
+    }
+
+    /** A server that does not bootstrap, such as a seed, starts empty. */
+    void join(boolean bootstraps) {
+        hasBootstrapped = bootstraps;
         change("a server joins", () -> {
             var before = servers.get(0);
-            servers.set(0, new Server(newId(), before.data, loop.millis() - RING_DELAY_MILLIS, loop.millis()));
+            servers.set(
+                    0,
+                    new Server(
+                            newId(),
+                            bootstraps ? before.data : new Replica(),
+                            loop.millis() - RING_DELAY_MILLIS,
+                            loop.millis()));
             servers.add(new Server(before.hostId, new Replica(), before.createdMillis, before.newsMillis));
         });
+    }
+
+    /** Returns whether the last server that has joined has got its data. */
+    boolean hasBootstrapped() {
+        return hasBootstrapped;
     }
 
     void decommission() {

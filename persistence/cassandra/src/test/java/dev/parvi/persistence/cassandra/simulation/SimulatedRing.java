@@ -103,7 +103,7 @@ public final class SimulatedRing {
                 for (var other : replicas)
                     if (other != replica && other.isUp() && replica.isUp()) other.streamTo(replica);
             }
-            case 1 -> replica.partitions("list_entry").values().forEach(PartitionData::compact);
+            case 1 -> replica.compact();
             default -> {
                 var millis = faults.stall();
                 loop.trace(() -> "server " + replicas.indexOf(replica) + " stops for " + millis + " ms");
@@ -148,6 +148,15 @@ public final class SimulatedRing {
             for (var partition : first.partitions())
                 replicate(first.kind().table.name(), partition, mutation, onStored);
         }
+    }
+
+    /** Stores a write on these replicas only. A conditional write counts as decided, so its condition must hold. */
+    void land(List<RingRequest> batch, List<Replica> replicas) {
+        var first = batch.get(0);
+        var mutation = RingRequest.mutationOf(batch, loop.millis() * 1_000);
+        if (!first.kind().conditions.isEmpty()) paxos(first).decide(mutation, servers.replicas());
+        for (var replica : replicas)
+            replica.apply(first.kind().table.name(), first.partitions().get(0), mutation);
     }
 
     /** A write reaches each replica at any time, or never. */

@@ -30,7 +30,7 @@ record SimulatedSource(RingServers servers, RingSession session) implements Ring
 
     @Override
     public CompletableFuture<Boolean> hasBootstrapped(Node server) {
-        return session.ask(() -> true);
+        return session.ask(servers::hasBootstrapped);
     }
 
     @Override
