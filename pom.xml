@@ -734,6 +734,34 @@
       </properties>
     </profile>
     <profile>
+      <!-- MutationsIT runs the tests of other modules, and needs their class paths. -->
+      <id>stage-mutations</id>
+      <activation>
+        <property><name>stage</name><value>mutations</value></property>
+      </activation>
+      <properties>
+        <servers.phase>none</servers.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path-for-mutations</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <skip>false</skip>
+                  <outputFile>${project.build.directory}/test-class-path.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>stage-nightly</id>
       <activation>
         <property><name>stage</name><value>nightly</value></property>

@@ -400,7 +400,9 @@ class PurgeTest {
     }
 
     private String reason() {
-        return node.held(PURGER).get(0).getFailure();
+        var held = node.held(PURGER);
+        assertThat(held).as("the purges that wait").isNotEmpty();
+        return held.get(0).getFailure();
     }
 
     private List<Logs.Entry> history(String log) {
