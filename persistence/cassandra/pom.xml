@@ -44,5 +44,15 @@
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- Shows the progress. -->
+      <id>seeds</id>
+      <activation>
+        <property><name>stage</name><value>seeds</value></property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
   </profiles>
 </project>

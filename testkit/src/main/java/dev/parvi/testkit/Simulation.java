@@ -181,7 +181,7 @@ public final class Simulation {
         return seeds().trace(seed);
     }
 
-    private Seeds seeds() {
+    Seeds seeds() {
         if (clients == null) throw new IllegalStateException("nothing would happen; call clients(...) first");
         return new Seeds(new Application(
                 entities,

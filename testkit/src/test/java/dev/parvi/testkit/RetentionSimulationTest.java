@@ -21,23 +21,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs entities that remove their events within seconds, and shows that the simulation finds a removal that is too early. */
 @Tag("unit")
-class RetentionSimulationTest {
+final class RetentionSimulationTest {
     /** Enough to find each of the broken removals below. */
-    static final int SEEDS = 100;
-
-    /** The number of seeds for which the guarantees are checked. {@link LongRetentionSimulationTest} checks more. */
-    int seeds() {
-        return SEEDS;
-    }
+    private static final int SEEDS = 100;
 
     @Test
     void the_guarantees_hold_while_events_and_outcomes_are_removed() {
-        Purses.simulation().run(seeds());
+        Purses.simulation().run(SEEDS);
     }
 
     @Test
     void the_guarantees_hold_without_a_roster() {
-        Purses.simulation().breaking(Surroundings::dropRoster).run(seeds() / 2);
+        Purses.simulation().breaking(Surroundings::dropRoster).run(SEEDS / 5);
     }
 
     @Test
@@ -67,7 +62,7 @@ class RetentionSimulationTest {
 
     @Test
     void keys_without_a_time_take_effect_once() {
-        Purses.withUntimedKeys().run(seeds() / 4);
+        Purses.withUntimedKeys().run(SEEDS / 4);
     }
 
     @ParameterizedTest

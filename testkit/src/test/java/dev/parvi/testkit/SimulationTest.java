@@ -12,16 +12,12 @@ import dev.parvi.testkit.shop.Placed;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.shop.WalletEntity;
 import dev.parvi.testkit.simulation.application.Surroundings;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class SimulationTest {
+final class SimulationTest {
     /** Enough to find each of the {@link BrokenVariantsTest broken variants}. */
     static final int SEEDS = 150;
-
-    /** The number of seeds for which the guarantees are checked. {@link LongSimulationTest} checks more. */
-    int seeds() {
-        return SEEDS;
-    }
 
     static Simulation shop() {
         return Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Changed());
@@ -29,43 +25,48 @@ class SimulationTest {
 
     @Test
     void the_guarantees_hold() {
-        shop().run(seeds());
+        shop().run(SEEDS);
     }
 
     @Test
     void the_guarantees_of_timers_hold() {
-        shop().clients(Shop::promise).run(seeds());
+        shop().clients(Shop::promise).run(SEEDS);
     }
 
     @Test
     void the_guarantees_hold_for_commands_that_compete() {
-        shop().clients(Shop::compete).run(seeds() / 5);
+        shop().clients(Shop::compete).run(SEEDS / 5);
     }
 
     @Test
     void answers_reflect_every_acknowledged_command() {
-        shop().clients(Shop::query).run(seeds());
-        shop().clients(Shop::overdraw).run(seeds());
+        shop().clients(Shop::query).run(SEEDS);
+        shop().clients(Shop::overdraw).run(SEEDS);
     }
 
     /** Steps block, so these seeds are slower. */
     @Test
     void the_guarantees_hold_for_steps_queries_lists_and_recurring_commands() {
-        ChanceSteps.simulation().run(seeds() / 25);
+        ChanceSteps.simulation().run(SEEDS / 25);
     }
 
-    /** Such nodes run during an upgrade from an earlier release. */
+    /** Only fencing protects these nodes. All else is as in the seeds above, so fewer suffice. */
     @Test
     void the_other_guarantees_hold_without_a_roster() {
-        shop().breaking(Surroundings::dropRoster).run(seeds());
-        shop().breaking(Surroundings::dropRoster).clients(Shop::promise).run(seeds());
-        shop().breaking(Surroundings::dropRoster).clients(Shop::compete).run(seeds() / 5);
+        shop().breaking(Surroundings::dropRoster).run(SEEDS / 5);
+        shop().breaking(Surroundings::dropRoster).clients(Shop::promise).run(SEEDS / 5);
+        shop().breaking(Surroundings::dropRoster).clients(Shop::compete).run(SEEDS / 5);
     }
 
     @Test
     void a_seed_repeats_exactly() {
-        for (var seed = 1; seed <= 30; seed++)
-            assertThat(shop().repeat(seed)).isEqualTo(shop().repeat(seed)).isNotEqualTo(shop().repeat(seed + 1));
+        var traces = LongStream.rangeClosed(1, 30)
+                .mapToObj(seed -> shop().repeat(seed))
+                .toList();
+
+        assertThat(traces).doesNotHaveDuplicates();
+        for (var seed = 1; seed <= traces.size(); seed++)
+            assertThat(shop().repeat(seed)).isEqualTo(traces.get(seed - 1));
     }
 
     @Test

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("unit")
-final class StoreMembershipTest {
-    private static final int SEEDS = Integer.getInteger("parvi.roster.seeds", 400);
+public final class StoreMembershipTest {
+    private static final int SEEDS = 400;
     private static final int NO_QUORUM = 100;
 
     private RosterWorld world = new RosterWorld(1);
@@ -252,7 +252,11 @@ final class StoreMembershipTest {
 
     @Test
     void no_removed_node_answers_whatever_the_cluster_decides() {
-        for (var seed = 1; seed <= SEEDS; seed++) faults(seed, 0.96);
+        for (var seed = 1; seed <= SEEDS; seed++) runSeed(seed);
+    }
+
+    public static void runSeed(long seed) {
+        new StoreMembershipTest().faults(seed, 0.96);
     }
 
     /** The control. */
@@ -265,7 +269,7 @@ final class StoreMembershipTest {
     }
 
     /** In half of the seeds, there are at most five nodes with a quorum of three. In the others, any node may found a cluster. */
-    private void faults(int seed, double slowest) {
+    private void faults(long seed, double slowest) {
         world = new RosterWorld(seed);
         var random = world.random;
         var quorum = seed % 2 == 0 ? 3 : NO_QUORUM;

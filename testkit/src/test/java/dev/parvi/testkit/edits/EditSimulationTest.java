@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs generated processes while their code changes, and shows that the oracle finds broken engines. */
 @Tag("unit")
-final class EditSimulationTest {
+public final class EditSimulationTest {
     /** Enough to find each of the broken variants below. */
     private static final int SEEDS = 1_500;
 
@@ -36,9 +36,7 @@ final class EditSimulationTest {
 
     @Test
     void an_edited_process_is_right_or_held_as_predicted_and_can_be_ended() {
-        seeds(SEEDS)
-                .forEach(seed ->
-                        assertThat(new Rollout(seed).run()).as("seed " + seed).isEmpty());
+        seeds(SEEDS).forEach(EditSimulationTest::runSeed);
     }
 
     @Test
@@ -115,6 +113,10 @@ final class EditSimulationTest {
     @Test
     void an_engine_that_ignores_the_operator_is_found() {
         assertFound("endless", withState(ProcessState.Builder::clearInterventions));
+    }
+
+    public static void runSeed(long seed) {
+        assertThat(new Rollout(seed).run()).as("seed " + seed).isEmpty();
     }
 
     /** The operator of a cluster forces what differs, but corrects no mistakes. Its clients have only one type of signal. */

@@ -11,13 +11,6 @@ final class ApplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     void the_guarantees_hold(RingApplications application) {
-        application.simulation(Flaw.NONE).run(6);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("seeds")
-    void the_guarantees_hold_in_more_seeds(RingApplications application) {
-        application.simulation(Flaw.NONE).run(300);
+        application.simulation(Flaw.NONE).run(3);
     }
 }

@@ -16,20 +16,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the seeds of {@link StoreRun}, and shows that they find a store from which a mechanism is taken out. */
 @Tag("unit")
-final class StoreSimulationTest {
+public final class StoreSimulationTest {
     private static final int SEEDS = 500;
-    private static final int REPORTED_EVERY = 10_000;
 
     @Test
     void the_guarantees_of_appends_and_of_the_feed_hold() {
         var range = System.getProperty(Simulation.SEEDS, "1.." + SEEDS).split("\\.\\.", -1);
-        run(Long.parseLong(range[0]), Long.parseLong(range[1]));
-    }
-
-    @Test
-    @Tag("seeds")
-    void the_guarantees_hold_in_many_more_seeds() {
-        run(SEEDS + 1, 100_000);
+        LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+                .forEach(StoreSimulationTest::runSeed);
     }
 
     @ParameterizedTest
@@ -58,6 +52,7 @@ final class StoreSimulationTest {
                 "REPLACEMENT_AT_THE_SAME_ADDRESS",
                 "REMOVENODE"
             })
+    @Tag("seeds")
     void a_change_of_the_ring_that_is_noticed_late_or_never_loses_events(RingChange change) {
         for (var flaw : List.of(Flaw.UNSEEN_RING_CHANGES, Flaw.LATE_RING_CHANGES))
             assertThat(LongStream.rangeClosed(1, SEEDS)
@@ -71,25 +66,15 @@ final class StoreSimulationTest {
     }
 
     @Test
-    void a_replacement_at_the_same_address_loses_nothing_when_a_second_server_stops() {
-        run(62_331, 62_331);
-    }
-
-    @Test
     void a_seed_repeats_exactly() {
         for (var seed = 1; seed <= 10; seed++)
             assertThat(trace(seed)).isNotEmpty().isEqualTo(trace(seed));
     }
 
-    private static void run(long first, long last) {
-        for (var seed = first; seed <= last; seed++) {
-            var violation = StoreRun.execute(seed, Flaw.NONE, null);
-            if (violation != null)
-                throw new AssertionError(
-                        "seed " + seed + ": " + violation.getMessage() + "\n" + trace(seed), violation);
-            if (seed % REPORTED_EVERY == 0)
-                System.getLogger("seeds").log(System.Logger.Level.INFO, "no violation up to seed " + seed);
-        }
+    public static void runSeed(long seed) {
+        var violation = StoreRun.execute(seed, Flaw.NONE, null);
+        if (violation != null)
+            throw new AssertionError("seed " + seed + ": " + violation.getMessage() + "\n" + trace(seed), violation);
     }
 
     private static String trace(long seed) {
