@@ -115,6 +115,12 @@ final class Audit {
                 continue;
             }
             var others = new TreeMap<>(run.unsettled);
+            // Tips and inquiries have no compensation either, and are in no books.
+            if (run.history.isCancelledInHold())
+                others.values()
+                        .removeIf(effect -> effect.getSucceeded()
+                                && effect.getWhat()
+                                        .matches("the call Add of jar/[ab]|a fan-out to jar|the step \"inquire\""));
             if (run.history.isCancelledInHold())
                 jars.keySet().stream().filter(this::stands).map(this::keyOf).forEach(others::remove);
             for (var entry : run.books)
@@ -131,7 +137,10 @@ final class Audit {
         for (var items : List.of(provider.charged(), jars.keySet(), states.keySet()))
             for (var item : items) {
                 if (!stands(item) || booked.contains(item) || isLost(keyOf(item))) continue;
-                require(listedKeys.contains(keyOf(item)), item + " stands, and is neither in a run nor listed");
+                require(
+                        listedKeys.contains(keyOf(item))
+                                || runs.stream().anyMatch(run -> run.history.mayHaveTaken(item)),
+                        item + " stands, and is neither in a run nor listed");
                 cases.add(jars.containsKey(item) ? "left deposit" : "left charge");
             }
         return cases;

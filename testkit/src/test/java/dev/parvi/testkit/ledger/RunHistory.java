@@ -14,6 +14,8 @@ final class RunHistory {
     private final String id;
     private final Set<String> cases;
     private final Set<String> promised = new HashSet<>();
+    private final Set<String> taken = new HashSet<>();
+    private boolean hasStaleBooks;
     private boolean isStopped;
     private boolean isCancelledInHold;
     private boolean isOverridden;
@@ -41,7 +43,11 @@ final class RunHistory {
         if (!added.isEmpty() && !after.hasHold() && !after.getCustomStatus().equals(before.getCustomStatus()))
             for (var entry : booksOf(after))
                 if (entry.hasUndo() && entry.belief() == Books.Belief.TAKEN) promised.add(entry.item());
+        if (!after.getCustomStatus().equals(before.getCustomStatus()))
+            for (var entry : booksOf(after))
+                if (!entry.hasUndo() && entry.belief() == Books.Belief.TAKEN) taken.add(entry.item());
         for (var each : after.getInterventionsList()) {
+            hasStaleBooks |= each.getLacksCalls() && each.getPart() == 0;
             cases.add(each.getKind() + " run");
             isOverridden |= each.getKind() != ProcessIntervention.Kind.RETRIED;
         }
@@ -61,6 +67,11 @@ final class RunHistory {
     /** Returns whether a cancellation may have stopped the function between two effects. */
     boolean isCancelledInHold() {
         return isCancelledInHold;
+    }
+
+    /** An abandoned function that lacks calls stores no books. Returns whether it may have taken the item, which no release would refund. */
+    boolean mayHaveTaken(String item) {
+        return hasStaleBooks && taken.contains(item) && !promised.contains(item);
     }
 
     /** Returns whether an operator has forced or abandoned the run. */
