@@ -59,6 +59,8 @@ class CrashScenario {
             var node = QuietNodes.start(shared, arguments.toArray(String[]::new));
             if (n == NODES.size()) NODES.add(node);
             else NODES.set(n, node);
+            // Nodes that start together join in any order.
+            if (n == 0) node.awaitReady();
             started.add(node);
         }
         started.forEach(TestNode::awaitReady);
@@ -74,6 +76,7 @@ class CrashScenario {
     @Test
     @Tag("quick")
     void a_crash_of_the_oldest_node_under_load_loses_nothing() throws IOException {
+        stop();
         crash(0);
     }
 
