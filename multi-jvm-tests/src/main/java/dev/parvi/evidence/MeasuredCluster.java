@@ -6,7 +6,6 @@ import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -23,8 +22,6 @@ final class MeasuredCluster implements AutoCloseable {
     private static final Pattern LIVE = Pattern.compile("\"live\":(\\d+)");
     private static final Duration CALM = Duration.ofSeconds(3);
     private static final Duration SETTLED_MAX = Duration.ofSeconds(180);
-
-    
 
     private final TestCluster cluster;
 

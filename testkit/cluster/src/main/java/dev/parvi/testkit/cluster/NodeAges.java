@@ -27,11 +27,14 @@ final class NodeAges {
             var self = SELF.matcher(status);
             if (!self.find()) return Optional.empty();
             names.put(self.group(1), node.getKey());
-            views.add(UP.matcher(status).results().map(member -> member.group(1)).toList());
+            views.add(
+                    UP.matcher(status).results().map(member -> member.group(1)).toList());
         }
         var addresses = views.stream().findAny().orElse(List.of());
         if (views.size() > 1 || !names.keySet().equals(Set.copyOf(addresses))) return Optional.empty();
-        return Optional.of(addresses.stream().map(address -> names.getOrDefault(address, "")).toList());
+        return Optional.of(addresses.stream()
+                .map(address -> names.getOrDefault(address, ""))
+                .toList());
     }
 
     private static String status(TestNode node) {

@@ -193,7 +193,8 @@ public final class TestCluster implements AutoCloseable {
      */
     public List<String> byAge() {
         var begun = System.nanoTime();
-        while (System.nanoTime() - begun < TestNode.START_MAX.toNanos() && !Thread.currentThread().isInterrupted()) {
+        while (System.nanoTime() - begun < TestNode.START_MAX.toNanos()
+                && !Thread.currentThread().isInterrupted()) {
             var names = NodeAges.agreed(nodes);
             if (names.isPresent()) return names.get();
             pause(Duration.ofMillis(100));
