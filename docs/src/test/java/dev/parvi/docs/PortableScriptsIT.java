@@ -89,7 +89,7 @@ class PortableScriptsIT {
     @Test
     void a_name_that_matches_no_test_is_reported() {
         var result = run("./mvnw verify -Dit.test=Missing -am");
-        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.exitCode()).as("the verdict is Maven's").isZero();
         assertThat(result.output()).contains("no test matches -Dit.test=Missing. ");
     }
 
