@@ -96,16 +96,21 @@ final class StartedTasks {
 
     /** Ends the tasks of a function or compensation that has returned. */
     void finish() {
+        finish(journal.part() == 0 && journal.mustNotComplete());
+    }
+
+    /** Ends the tasks before {@code continueWith}. A cancelled run does not continue. */
+    void finishRun() {
+        finish(journal.isCancelled() || journal.mustNotComplete());
+    }
+
+    /** @param fails whether the run fails anyway, so that it does not take the results of the tasks that it joins here */
+    private void finish(boolean fails) {
+        var joined = untaken.stream().filter(task -> fails && !task.hasLost).toList();
         finishFrom(0);
         // Forced code may no longer start some of the recorded ones.
         waits.stop(call -> call.getPart() <= journal.part());
-    }
-
-    /** Ends the tasks before {@code continueWith}. A cancelled run does not continue, so it does not take the results of the tasks that it joins here. */
-    void finishRun() {
-        var joined = untaken.stream().filter(task -> !task.hasLost).toList();
-        finish();
-        if (journal.isCancelled()) joined.forEach(task -> run.unsettle(task.work.place()));
+        joined.forEach(task -> run.unsettle(task.work.place()));
     }
 
     /** Runs the undo of a child, and ends the tasks that it has started. */

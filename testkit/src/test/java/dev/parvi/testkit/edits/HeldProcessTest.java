@@ -221,6 +221,21 @@ final class HeldProcessTest extends SerialHost {
     }
 
     @Test
+    void an_abandoned_function_does_not_take_the_tasks_that_it_joins_at_its_end() {
+        start("task:a");
+        runTasks(release(), "e");
+        code = "task:b";
+        resume(false);
+        assertHeld(HoldReason.CODE_DIFFERS);
+        send(".Abandon");
+        code = "task:a";
+        resume(false);
+
+        assertThat(stateOf("e").getStatus()).isEqualTo(Status.CANCELLED);
+        assertThat(unsettled()).containsExactly("a");
+    }
+
+    @Test
     void forced_code_only_reads_after_a_cancellation() {
         holdWith("charge:a wait", "charge:b charge:a wait");
         send("Cancel");
@@ -287,6 +302,7 @@ final class HeldProcessTest extends SerialHost {
             case "step" -> process.step("charge", item, key -> provide(key, item));
             case "charge" ->
                 process.step("charge", item, key -> provide(key, item), done -> undo(done.undoKey(), item));
+            case "task" -> process.startStep("charge", item, Retry.forever(), key -> provide(key, item));
             case "undone" -> chargeAndUndo(item, process);
             case "pay" -> JarClient.blocking(process).add(item, note(item, 0));
             case "query" -> JarClient.blocking(process).get(item, Empty.getDefaultInstance());
