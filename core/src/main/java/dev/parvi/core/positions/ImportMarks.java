@@ -9,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The log that says whether the consumers of a type must stop for an import, and where that import ends in the feed. */
 public final class ImportMarks {
+    /** The start of a cursor that stands for the end of an import in a copy. */
+    public static final String COPIED_END = "after-import:";
+
     private ImportMarks() {}
 
     /**

@@ -2,7 +2,6 @@ package dev.parvi.core.positions;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
@@ -171,7 +170,7 @@ public final class Positions {
     /** Release 6 cannot read the end of an import in a copy, and stops a consumer that it has moved there. */
     private static boolean waitsAt(String endOfImport, ConsumerPosition position) {
         return !endOfImport.isEmpty() && position.getStopped().equals(IMPORTED)
-                || FeedAfterImport.owns(endOfImport)
+                || endOfImport.startsWith(ImportMarks.COPIED_END)
                         && !position.getStopped().isEmpty()
                         && position.getCursor().equals(endOfImport);
     }

@@ -1,5 +1,6 @@
 package dev.parvi.core.store;
 
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.persistence.ChangeFeed;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.Slices;
@@ -18,7 +19,7 @@ public final class FeedAfterImport {
     /** The start of the writer of each event from a journal. */
     public static final String JOURNAL_WRITER = "import:";
 
-    private static final String PREFIX = "after-import:";
+    private static final String PREFIX = ImportMarks.COPIED_END;
     private static final char END = '|';
 
     private FeedAfterImport() {}
@@ -36,7 +37,7 @@ public final class FeedAfterImport {
         return writer.startsWith(JOURNAL_WRITER);
     }
 
-    public static boolean owns(String cursor) {
+    static boolean owns(String cursor) {
         return cursor.startsWith(PREFIX);
     }
 
