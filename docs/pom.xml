@@ -12,6 +12,11 @@
   <name>Parvi: docs</name>
   <description>Tests of the documentation, the architecture and the repository.</description>
 
+  <properties>
+    <!-- ArchUnit keeps all classes of the product in memory. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -Xmx1500m</test.jvm.args>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId></dependency>
