@@ -44,7 +44,7 @@ if [ -n "$reports" ]; then
     echo "mvnw: the build FAILED, and later tests may not have run. If no test has failed, see the errors above: a JVM may have crashed." >&2
     written '*.dump*' >&2
   fi
-elif [ $status -eq 0 ] && [[ " $*" =~ $named_test ]]; then
+elif [ $status -eq 0 ] && [[ " $*" != *" failsafe:"*verify && " $*" =~ $named_test ]]; then
   echo "mvnw: NO TEST HAS RUN, because no test matches${BASH_REMATCH[0]}. -Dtest names a *Test; -Dit.test names an *IT, *Scenario or *DocTest, and needs the phase verify." >&2
 fi
 exit $status
