@@ -94,7 +94,7 @@ class CheckoutIT {
 
         assertThat(fails(".ci/stages faults features servers benchmark nightly -am -pl telemetry"))
                 .contains("FAILED BrokenIT it_fails", "SKIPPED IdleIT it_is_skipped\n  needs a tool", "SKIPPED LazyIT")
-                .containsPattern("\nfaults .* FAILED, see.*\nfeatures .* passed with skipped.*\nservers .* FAILED, see")
+                .containsPattern("\nfaults .* FAILED, see.*\nfeatures .* FAILED, because no .*\nservers .* FAILED, see")
                 .containsPattern("\nbenchmark .* FAILED, because no test has run\nnightly .* passed\n");
         assertThat(fails("CI=true .ci/stages features -Pbuilt -am -pl telemetry"))
                 .contains("no test may be skipped")
