@@ -175,7 +175,8 @@ final class CallJournal {
         this.calls = new CallList(state.getCallsList());
         this.visits = new CallList(state.getVisitsList());
         this.commands = state.getCommands();
-        this.compensations = new Compensations(start.isOverridden(), Cancellation.followsHold(state));
+        this.compensations = new Compensations(start.isOverridden());
+        compensations.onStop(isAbandoned());
         if (state.hasCustomStatus()) status.stored = state.getCustomStatus();
         if (start.isForced() && state.getHold().getReason() == HoldReason.CODE_DIFFERS)
             unstored.getInterventionBuilder()
@@ -286,8 +287,8 @@ final class CallJournal {
     }
 
     private Stop endBefore(ProcessCall.Builder call) {
-        if (code.equals(Code.FUNCTION) && !isAbandoned() && !Compensations.isWait(call))
-            compensations.onStopBetweenWaits();
+        if (code.equals(Code.FUNCTION) && (isAbandoned() || Cancellation.followsHold(state)))
+            compensations.onStop(!Compensations.isWait(call));
         return endPart();
     }
 

@@ -51,7 +51,7 @@ final class CallList {
             places.computeIfAbsent(new Identity(call), first -> new ArrayDeque<>(1))
                     .add(place);
             // A release may remove a marker.
-            if (call.getKind() == ProcessCall.Kind.MARKER) continue;
+            if (call.getKind() == ProcessCall.Kind.MARKER || RunEffects.isStopMarker(call)) continue;
             ordered.set(place, call.getOrdered() || Calls.isTimed(call));
             unmet.set(place, !call.getOptional());
             outstanding.set(place);

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class Compensations {
     private final Deque<Runnable> remaining = new ArrayDeque<>();
 
-    /** By place, the calls that the function has made. Empty unless the run is overridden, or was cancelled during a hold. */
+    /** By place, the calls that the function has made. */
     private final Map<Integer, Made> made = new HashMap<>();
 
     private final boolean isOverridden;
-    private final boolean isCancelledInHold;
+
     private final Position start = new Position(0, 0, 0, 0);
     private Position last = start;
     private int atLastCall;
@@ -61,8 +61,7 @@ final class Compensations {
      */
     record Dropped(List<Integer> undos, List<String> others) {}
 
-    Compensations(boolean isOverridden, boolean isCancelledInHold) {
-        this.isCancelledInHold = isCancelledInHold;
+    Compensations(boolean isOverridden) {
         this.isOverridden = isOverridden;
     }
 
@@ -103,7 +102,7 @@ final class Compensations {
     void onCall(int place, ProcessCallOrBuilder asked, Position position) {
         moveTo(position);
         atLastCall = asked.getCompensations();
-        if (isOverridden || isCancelledInHold) made.put(place, new Made(position, atLastCall, asked.getWithUndo()));
+        made.put(place, new Made(position, atLastCall, asked.getWithUndo()));
     }
 
     private void moveTo(Position next) {
@@ -111,32 +110,34 @@ final class Compensations {
         last = next;
     }
 
+    /** The wait for the end of a step is part of that step. */
     static boolean isWait(ProcessCallOrBuilder call) {
         return switch (call.getKind()) {
-            case SLEEP, SIGNAL, PROCESS, TASKS -> true;
+            case SLEEP, SIGNAL, PROCESS, TASKS -> !CallJournal.isJoin(call);
             default -> false;
         };
     }
 
-    /** Notes that the function was stopped before a call that is no wait. */
-    void onStopBetweenWaits() {
-        isStoppedBetweenWaits = true;
+    /** Notes where the function has stopped. The last call counts. */
+    void onStop(boolean isBetweenWaits) {
+        isStoppedBetweenWaits = isBetweenWaits;
     }
 
     /**
-     * Returns the effects since the last wait that nothing takes back, if a cancellation has stopped the function after them. Authors expect a
-     * cancellation at a wait: the last deposit of a transfer has no compensation, even if a mail follows it.
+     * Returns the effects since the last wait that nothing takes back, if a bug, an operator or a cancellation has stopped the function after them.
+     * Authors expect an end only at a wait: the last deposit of a transfer has no compensation, even if a mail follows it.
      */
     List<Integer> uncovered(List<ProcessCall> calls) {
         var places = new ArrayList<Integer>();
-        if (!isCancelledInHold || !isStoppedBetweenWaits) return places;
+        if (!isStoppedBetweenWaits && calls.stream().noneMatch(RunEffects::isStopMarker)) return places;
         var later = position();
         var isCovered = false;
         for (var place = calls.size() - 1; place >= 0; place--) {
             var call = calls.get(place);
             var now = made.get(place);
-            if (now == null || RunEffects.isOwnMarker(call) || !Calls.isCancellable(call) || call.getUndoes()) continue;
-            if (isWait(call) && !CallJournal.isJoin(call)) break;
+            if (RunEffects.isOwnMarker(call) || !Calls.isCancellable(call) || call.getUndoes()) continue;
+            if (isWait(call)) break;
+            if (now == null) continue;
             if (call.getNumber() == 0
                     && call.getKind() != ProcessCall.Kind.STEP
                     && call.getKind() != ProcessCall.Kind.FAN_OUT) continue;

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
  */
 final class RunEffects {
     private static final String OWN_MARKER = "parvi: ";
+    private static final String STOP_MARKER = OWN_MARKER + "stop";
 
     private final ProcessState state;
     private final FunctionGuard guard;
@@ -70,6 +71,25 @@ final class RunEffects {
     static boolean isOwnMarker(ProcessCall call) {
         return (call.getKind() == ProcessCall.Kind.MARKER || call.getKind() == ProcessCall.Kind.SLEEP)
                 && call.getName().startsWith(OWN_MARKER);
+    }
+
+    /** No code repeats this call, so a replay counts it as met. */
+    static boolean isStopMarker(ProcessCall call) {
+        return call.getKind() == ProcessCall.Kind.SLEEP && call.getName().equals(STOP_MARKER);
+    }
+
+    /**
+     * Records that the function has stopped after an effect that nothing takes back. After a rollback, release 6 would end the run without
+     * listing that effect. It holds the process for a sleep that it does not make, so the record is one.
+     */
+    void recordStop() {
+        var calls = journal.calls();
+        if (!state.hasFailure()
+                && !ProcessEngine.of(state).isEarlier()
+                && !journal.compensations().uncovered(calls.all()).isEmpty())
+            calls.add(Calls.of(ProcessCall.Kind.SLEEP, STOP_MARKER)
+                    .setValue(ByteString.EMPTY)
+                    .setTimeMillis(start.millis()));
     }
 
     /**

@@ -264,6 +264,8 @@ public final class TurnRunner {
                         isBug || journal.isAbandoned() || mayBeCancelledWithinTurn()
                                 ? start.host().tick().millis()
                                 : start.millis()));
+        if (failure != null) journal.compensations().onStop(isBug && recorded.getStatus() == Status.CANCELLED);
+        scope.run().recordStop();
         end.setStatus(recorded.getStatus()).setResult(ProcessCall.newBuilder().setRejection(recorded.getRejection()));
     }
 

@@ -205,6 +205,42 @@ final class HeldProcessTest extends SerialHost {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            step:a bug                  | step:a bug                  | Cancel   | a
+            step:a bug                  | step:a bug                  | .Abandon | a
+            step:a bug                  | step:a step:b               | .Abandon | a
+            step:a bug                  | step:a                      | .Abandon | a
+            step:a bug                  | step:a refund:a step:b      | .Abandon |
+            step:a bug                  | step:a wait                 | .Abandon |
+            step:a refund:a bug         | step:a refund:a bug         | Cancel   |
+            charge:a bug                | charge:a bug                | .Abandon |
+            pay:a refund:a pay:b bug    | pay:a refund:a pay:b bug    | Cancel   | jar/b
+            pay:a refund:a pay:b bug    | pay:a refund:a pay:b bug    | .Abandon | jar/b
+            step:a sleep step:b bug     | step:a sleep step:b bug     | Cancel   | b
+            """)
+    void a_function_that_ends_at_its_bug_lists_what_nothing_takes_back(
+            String first, String second, String rpc, String listed) {
+        start(first);
+        assertHeld(HoldReason.CODE_FAILED);
+        send(rpc);
+        code = second;
+        resume(false);
+
+        assertThat(stateOf("e").getStatus()).isEqualTo(Status.CANCELLED);
+        assertThat(String.join(" ", unsettled())).isEqualTo(Objects.requireNonNullElse(listed, ""));
+    }
+
+    @Test
+    void a_function_that_is_abandoned_at_a_wait_lists_nothing() {
+        start("step:a wait");
+        send(".Abandon");
+        resume(false);
+
+        assertThat(stateOf("e").getStatus()).isEqualTo(Status.CANCELLED);
+        assertThat(unsettled()).isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"visit-one:b visit:a", "visit-one:b wait visit:a"})
     void a_forced_fan_out_before_an_open_one_repeats_none_of_its_visits(String second) {
         failingJar = "y";
@@ -315,6 +351,7 @@ final class HeldProcessTest extends SerialHost {
                 process.forEach(
                         filled, id -> jars.add(id, note(item, 0)).thenCompose(done -> jars.add(id, note(item, 0))));
             case "refund" -> process.onFailure(() -> JarClient.blocking(process).add(item, note("refund " + item, 0)));
+            case "bug" -> throw new IllegalStateException("a bug");
             case "nothing" -> process.onFailure(() -> {});
             case "wait" -> Errand.nudge(process, Duration.ofDays(1));
             case "sleep" -> process.sleep(Duration.ZERO);
