@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
@@ -39,7 +38,7 @@ final class NodeEntities implements ProcessOwner {
     private final Ownership ownership;
     private final LongSupplier generation;
     private final Predicate<ActorRef> isListed;
-    private final IntPredicate allAtLeast;
+
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
@@ -57,9 +56,7 @@ final class NodeEntities implements ProcessOwner {
             DeliveryStore store,
             Ownership ownership,
             LongSupplier generation,
-            Predicate<ActorRef> isListed,
-            IntPredicate allAtLeast) {
-        this.allAtLeast = allAtLeast;
+            Predicate<ActorRef> isListed) {
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
@@ -182,11 +179,6 @@ final class NodeEntities implements ProcessOwner {
     @Override
     public boolean isRunning(String process, ProcessState state) {
         return turns.isRunning(process, state);
-    }
-
-    @Override
-    public boolean allAtLeast(int release) {
-        return allAtLeast.test(release);
     }
 
     void listen(ShardedEntities.EventListener listener) {

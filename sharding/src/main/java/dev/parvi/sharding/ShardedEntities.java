@@ -90,14 +90,7 @@ public final class ShardedEntities implements EntityClient {
             Ownership ownership,
             LongSupplier generation) {
         var listed = new ListedMembers(Cluster.get(system), ownership);
-        var node = new NodeEntities(
-                settings,
-                archive,
-                store,
-                ownership,
-                generation,
-                listed::hasNodeOf,
-                release -> ReleaseNumbers.allAtLeast(listed.cluster(), release));
+        var node = new NodeEntities(settings, archive, store, ownership, generation, listed::hasNodeOf);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(

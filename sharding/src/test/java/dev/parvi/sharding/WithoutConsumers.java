@@ -26,6 +26,6 @@ final class WithoutConsumers {
     }
 
     static NodeEntities node(ShardingSettings settings, CommandPipeline.Archive archive, Ownership ownership) {
-        return new NodeEntities(settings, archive, STORE, ownership, () -> 0, actor -> true, release -> true);
+        return new NodeEntities(settings, archive, STORE, ownership, () -> 0, actor -> true);
     }
 }

@@ -44,11 +44,6 @@ public interface TurnHost extends WorkerHost {
         return ProcessEngine.JOURNAL;
     }
 
-    /** See {@link dev.parvi.process.journal.ProcessOwner#allAtLeast}. The answer can change, so a replay must not depend on it. */
-    default boolean allAtLeast(int release) {
-        return true;
-    }
-
     /** Identifies this node among the members of its cluster. */
     default long nodeId() {
         return 0;

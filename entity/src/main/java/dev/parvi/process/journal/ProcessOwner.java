@@ -12,11 +12,6 @@ public interface ProcessOwner {
         return ProcessEngine.JOURNAL;
     }
 
-    /** Returns whether all nodes of the cluster run this release of Parvi or a later one, so that they can read what it stores. */
-    default boolean allAtLeast(int release) {
-        return true;
-    }
-
     /** Returns whether a node runs the current turn of the process, or has queued it. */
     default boolean isRunning(String process, ProcessState state) {
         return false;

@@ -14,7 +14,6 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.SnapshotRecord;
-import dev.parvi.sharding.ReleaseNumbers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -142,11 +141,6 @@ class NodeHost implements TurnHost {
     @Override
     public <T> T await(CompletableFuture<T> work) {
         return Failures.await(work);
-    }
-
-    @Override
-    public boolean allAtLeast(int release) {
-        return ReleaseNumbers.allAtLeast(shared.cluster, release);
     }
 
     @Override
