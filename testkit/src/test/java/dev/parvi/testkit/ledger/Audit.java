@@ -28,6 +28,7 @@ final class Audit {
 
     private final Provider provider;
     private final Supplier<Set<String>> lostKeys;
+    private final Set<String> withBugs;
     private final Map<String, ProcessState> states;
     private final Map<String, Note> jars;
     private final List<EndedRun> runs = new ArrayList<>();
@@ -57,7 +58,8 @@ final class Audit {
     }
 
     /** @param lostKeys the steps that {@code parvi lost} lists */
-    Audit(Simulation.World world, Provider provider, Supplier<Set<String>> lostKeys) {
+    Audit(Simulation.World world, Provider provider, Supplier<Set<String>> lostKeys, Set<String> withBugs) {
+        this.withBugs = withBugs;
         this.provider = provider;
         this.lostKeys = lostKeys;
         this.states = world.states(ErrandEntity.TYPE);
@@ -67,14 +69,14 @@ final class Audit {
 
     private void read(String id, List<ProcessEvent> events) {
         var state = ProcessState.getDefaultInstance();
-        var history = new RunHistory(id, cases);
+        var history = new RunHistory(id, cases, withBugs.contains(id));
         for (var event : events) {
             if (event.getContinued().hasRun()) {
                 require(
                         !state.getCancelRequested(),
                         id + " leaves the effects of the run during which it was cancelled");
                 addRun(id, history, state, false);
-                history = new RunHistory(id, cases);
+                history = new RunHistory(id, cases, withBugs.contains(id));
             }
             if (event.hasEnded()) addRun(id, history, state, event.getEnded().getStatus() != Status.COMPLETED);
             var next = ProcessEvents.apply(state, event);
@@ -116,12 +118,12 @@ final class Audit {
             }
             var others = new TreeMap<>(run.unsettled);
             // Tips and inquiries have no compensation either, and are in no books.
-            if (run.history.isCancelledInHold())
+            if (run.history.mayHaveStoppedEarly())
                 others.values()
                         .removeIf(effect -> effect.getSucceeded()
                                 && effect.getWhat()
                                         .matches("the call Add of jar/[ab]|a fan-out to jar|the step \"inquire\""));
-            if (run.history.isCancelledInHold())
+            if (run.history.mayHaveStoppedEarly())
                 jars.keySet().stream().filter(this::stands).map(this::keyOf).forEach(others::remove);
             for (var entry : run.books)
                 if (jars.containsKey(entry.item()))
@@ -213,7 +215,7 @@ final class Audit {
             require(stateOf(item).getUnsettledTotal() == 0, subject + " has unsettled effects");
         if (listed == null) return;
         require(
-                duty == Duty.REPORTED || duty == Duty.STANDS && run.history.isCancelledInHold(),
+                duty == Duty.REPORTED || duty == Duty.STANDS && run.history.mayHaveStoppedEarly(),
                 subject + " is listed, but must be settled");
         require(entry.isChild() ? hasHappened : mayHaveEffect(listed.getKey()), subject + " is listed without reason");
         require(

@@ -13,14 +13,16 @@ import java.util.Set;
 final class RunHistory {
     private final String id;
     private final Set<String> cases;
+    private final boolean hasMetBug;
     private final Set<String> promised = new HashSet<>();
     private final Set<String> taken = new HashSet<>();
     private boolean hasStaleBooks;
     private boolean isStopped;
-    private boolean isCancelledInHold;
+    private boolean mayHaveStoppedEarly;
     private boolean isOverridden;
 
-    RunHistory(String id, Set<String> cases) {
+    RunHistory(String id, Set<String> cases, boolean hasMetBug) {
+        this.hasMetBug = hasMetBug;
         this.id = id;
         this.cases = cases;
     }
@@ -32,7 +34,7 @@ final class RunHistory {
     /** Throws if the function begins an effect although it was cancelled while it was held or waited. */
     void add(ProcessState before, ProcessState after) {
         if (before.getCancelRequested() && before.hasHold() && !isStopped) cases.add("cancelled while held");
-        isCancelledInHold |= after.hasCancelledInTurn();
+        mayHaveStoppedEarly |= after.hasCancelledInTurn() || hasMetBug && after.getCancelRequested();
         isStopped |= before.getCancelRequested() && (before.hasHold() || before.hasWait());
         var added = after.getCallsList().stream()
                 .skip(before.getCallsCount())
@@ -64,9 +66,9 @@ final class RunHistory {
         return promised.contains(item);
     }
 
-    /** Returns whether a cancellation may have stopped the function between two effects. */
-    boolean isCancelledInHold() {
-        return isCancelledInHold;
+    /** Returns whether a cancellation may have ended the function between two effects: during a hold, or at a bug. */
+    boolean mayHaveStoppedEarly() {
+        return mayHaveStoppedEarly;
     }
 
     /** An abandoned function that lacks calls stores no books. Returns whether it may have taken the item, which no release would refund. */
