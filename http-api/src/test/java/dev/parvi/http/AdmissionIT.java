@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.http.MemoryClient.Delivery;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -216,14 +218,27 @@ class AdmissionIT {
     }
 
     @Test
-    void a_client_that_sends_a_hundred_times_too_much_gets_a_response() throws IOException {
-        try (var server = TestHttpServer.start();
-                var sending = server.connect()) {
+    void a_client_that_sends_a_hundred_times_too_much_gets_a_response() {
+        try (var server = TestHttpServer.start()) {
+            Awaitility.await().atMost(Duration.ofMinutes(5)).until(() -> sendsTooMuchInTime(server));
+        }
+    }
+
+    /** Returns false if this machine has needed longer than the five seconds for which the server discards input. */
+    private static boolean sendsTooMuchInTime(TestHttpServer server) throws IOException {
+        var begun = System.nanoTime();
+        try (var sending = server.connect()) {
             send(sending, POST + 100_000_000 + "\r\n\r\n");
             var chunk = new byte[1_000_000];
             for (var n = 0; n < 100; n++) sending.getOutputStream().write(chunk);
 
             assertThat(read(sending)).startsWith("HTTP/1.1 413").contains("body-too-large", "Connection: close");
+            return true;
+        } catch (SocketException cut) {
+            assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                    .as("%s", cut)
+                    .isGreaterThan(Duration.ofSeconds(5));
+            return false;
         }
     }
 

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.command.Parvi;
+import dev.parvi.testkit.jvm.JavaCommands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -43,26 +45,18 @@ class DevKafkaCommandIT {
     }
 
     private Process start() throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dparvi.kafka.lib=" + System.getProperty("parvi.kafka.lib"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Parvi.class.getName(),
-                        "dev",
-                        "kafka",
-                        "--port",
-                        "0",
-                        "--data",
-                        folder.toString())
-                .redirectErrorStream(true)
-                .start();
+        var command = JavaCommands.of(Parvi.class, "-Dparvi.kafka.lib=" + System.getProperty("parvi.kafka.lib"));
+        command.addAll(List.of("dev", "kafka", "--port", "0", "--data", folder.toString()));
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    private static ProcessHandle broker(Process command) throws IOException {
-        var line = new BufferedReader(new InputStreamReader(command.getInputStream(), UTF_8)).readLine();
-        var found = BROKER.matcher(String.valueOf(line));
+    private static ProcessHandle broker(Process command) {
+        var line = new BufferedReader(new InputStreamReader(command.getInputStream(), UTF_8))
+                .lines()
+                .filter(each -> !each.contains("is still starting"))
+                .findFirst()
+                .orElse("");
+        var found = BROKER.matcher(line);
         assertThat(found.matches()).as(line).isTrue();
         return ProcessHandle.of(Long.parseLong(found.group(1))).orElseThrow();
     }

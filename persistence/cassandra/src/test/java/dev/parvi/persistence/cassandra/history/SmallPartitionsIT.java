@@ -6,6 +6,7 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore;
@@ -79,8 +80,13 @@ final class SmallPartitionsIT {
                     await().atMost(WAIT_MAX)
                             .pollInterval(Duration.ofMillis(10))
                             .until(() -> head.get() > before + 20 || appends.isDone());
-                    removed = head.get() - 5;
-                    get(remover.deleteTo("a", removed));
+                    var last = head.get() - 5;
+                    // A removal that loses five races with the appends is refused, and its caller tries again.
+                    await().atMost(WAIT_MAX)
+                            .pollDelay(Duration.ZERO)
+                            .ignoreExceptionsMatching(failure -> failure.getCause() instanceof NotServing)
+                            .untilAsserted(() -> get(remover.deleteTo("a", last)));
+                    removed = last;
                 }
             } finally {
                 isOver.set(true);
