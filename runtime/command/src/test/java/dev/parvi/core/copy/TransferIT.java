@@ -9,7 +9,7 @@ import dev.parvi.core.store.FeedAfterImport;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreSettings;
-import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,10 +47,8 @@ final class TransferIT {
     @Tag("features")
     void data_can_be_moved_from_sqlite_to_cassandra_and_back() {
         try (var file = Stores.file(folder.resolve("first.db"));
-                var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {});
                 var cassandra = EventStore.open(StoreSettings.config(
-                        "store = \"cassandra://" + servers.contactPoint().getHostString() + ":"
-                                + servers.contactPoint().getPort() + "/transfer\"",
+                        "store = \"" + TemporaryRing.shared().freshUrl() + "\"",
                         "auto-migrate = on",
                         "cassandra.request-timeout = 15s",
                         "cassandra.resolve-timeout = 25s",

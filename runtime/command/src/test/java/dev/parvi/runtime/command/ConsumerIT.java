@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,9 +21,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests a consumer that sends a command for each event. */
 @Order(2)
+@Execution(ExecutionMode.CONCURRENT)
 class ConsumerIT {
     private static final int EVENTS = 200;
     private static final String DIVIDED = "now has one worker for each of the slices";
@@ -56,12 +59,8 @@ class ConsumerIT {
         }
     }
 
-    private void onCassandra(Run run) throws InterruptedException {
-        try (var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {})) {
-            var contact = servers.contactPoint();
-            run.with(migrated(
-                    "parvi.persistence.store=cassandra://" + contact.getHostString() + ":" + contact.getPort()));
-        }
+    private static void onCassandra(Run run) throws InterruptedException {
+        run.with(migrated("parvi.persistence.store=" + TemporaryRing.shared().freshUrl()));
     }
 
     /** Creates the tables, and returns the options for nodes. */
@@ -236,7 +235,7 @@ class ConsumerIT {
         }
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void an_event_that_fails_delays_only_its_own_entity() throws InterruptedException {
         try (var only = RunningNode.start(folder)) {
@@ -260,7 +259,7 @@ class ConsumerIT {
         }
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void the_lag_grows_while_no_node_runs_the_consumer() throws InterruptedException {
         try (var idle =

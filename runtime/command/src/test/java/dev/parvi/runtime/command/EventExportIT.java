@@ -8,13 +8,13 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
-import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.Tombstone;
 import dev.parvi.runtime.test.v1.Added;
 import dev.parvi.runtime.test.v1.CounterEvent;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -72,12 +72,9 @@ class EventExportIT {
     @Test
     @Tag("features")
     void it_continues_on_cassandra() throws IOException {
-        try (var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {})) {
-            var contact = servers.contactPoint();
-            set("store", "cassandra://" + contact.getHostString() + ":" + contact.getPort());
-            try (var store = open()) {
-                continues(store);
-            }
+        set("store", TemporaryRing.shared().freshUrl());
+        try (var store = open()) {
+            continues(store);
         }
     }
 

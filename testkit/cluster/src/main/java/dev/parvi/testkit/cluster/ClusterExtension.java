@@ -3,8 +3,8 @@ package dev.parvi.testkit.cluster;
 import static org.junit.jupiter.api.extension.ConditionEvaluationResult.disabled;
 import static org.junit.jupiter.api.extension.ConditionEvaluationResult.enabled;
 
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
-import dev.parvi.testkit.cassandra.Cassandra;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ final class ClusterExtension implements ExecutionCondition, ParameterResolver, A
                     "a @TestDouble cannot be passed to another process: add inOneJvm = true to @ClusterTest");
         var own = TestMembers.settings(context);
         try {
-            return new Running(wanted, own, doubles, Files.createTempDirectory("parvi-cluster"), context);
+            return new Running(wanted, own, doubles, Files.createTempDirectory("parvi-cluster"));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot create a folder for the nodes' data", failure);
         }
@@ -93,15 +93,12 @@ final class ClusterExtension implements ExecutionCondition, ParameterResolver, A
                 .orElse("");
     }
 
-    private static Map<String, String> shared(TestStore store, ExtensionContext context) {
+    private static Map<String, String> shared(TestStore store) {
         var settings =
                 switch (store) {
                     case SQLITE -> Map.<String, String>of();
-                    case CASSANDRA -> {
-                        var cassandra = Cassandra.nodes(1);
-                        cassandra.beforeAll(context);
-                        yield Map.of("parvi.persistence.store", cassandra.freshUrl());
-                    }
+                    case CASSANDRA ->
+                        Map.of("parvi.persistence.store", TemporaryRing.shared().freshUrl());
                     case POSTGRES -> StoreTables.settings(PostgresServer.shared(), PostgresServer.freshSchema());
                 };
         if (!settings.isEmpty()) StoreTables.make(settings);
@@ -120,19 +117,14 @@ final class ClusterExtension implements ExecutionCondition, ParameterResolver, A
         private final TestCluster cluster;
         private boolean isKept;
 
-        Running(
-                ClusterTest wanted,
-                Map<String, String> own,
-                List<Object> doubles,
-                Path folder,
-                ExtensionContext context) {
+        Running(ClusterTest wanted, Map<String, String> own, List<Object> doubles, Path folder) {
             this.folder = folder;
             var settings = new ArrayList<String>();
             for (var setting : wanted.settings()) settings.addAll(List.of("--set", setting));
             settings.addAll(StoreTables.arguments(own));
             if (wanted.signIn()) settings.addAll(0, StoreTables.arguments(Caller.settings(folder)));
             var server = wanted.ownStore() ? StoreServer.start(wanted.store(), folder, progress -> {}) : null;
-            if (server == null) settings.addAll(0, StoreTables.arguments(shared(wanted.store(), context)));
+            if (server == null) settings.addAll(0, StoreTables.arguments(shared(wanted.store())));
             cluster = started(wanted, folder, server, settings, doubles);
         }
 

@@ -4,6 +4,7 @@ import dev.parvi.testkit.NodeNetwork;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the nodes of one cluster in this JVM, with a shared data folder, separate ports, and a network that can be cut. */
+/** Runs the nodes of one cluster in this JVM, with separate ports and a network that can be cut. */
 public final class OneJvm implements AutoCloseable {
     private static final List<String> REGISTERS_AT_START =
             List.of("--set", "pekko.extensions=[\"" + NodeThreadGroup.Entry.class.getName() + "\"]");
@@ -47,21 +48,36 @@ public final class OneJvm implements AutoCloseable {
         return String.valueOf(folder.toAbsolutePath().getFileName());
     }
 
-    /** Starts a node with further arguments of {@code parvi run}. Does not wait until it is ready. */
-    public synchronized TestNode start(String name, List<String> arguments) {
+    /** The ports at which clients, operators and other nodes reach a node. */
+    public record Ports(int http, int management, int cluster) {
+        public static Ports free() {
+            try {
+                return new Ports(TestNode.freePort(), TestNode.freePort(), TestNode.freePort());
+            } catch (IOException failure) {
+                throw new UncheckedIOException("there is no free port", failure);
+            }
+        }
+    }
+
+    /** Starts a node on the shared data folder, with further arguments of {@code parvi run}. Does not wait until it is ready. */
+    public TestNode start(String name, List<String> arguments) {
+        return start(name, folder, Ports.free(), arguments);
+    }
+
+    /** Starts a node with this folder for its data and its log. An earlier node of this name must have ended. */
+    public synchronized TestNode start(String name, Path data, Ports ports, List<String> arguments) {
         try {
-            var port = TestNode.freePort();
-            var managementPort = TestNode.freePort();
-            var all = new ArrayList<>(List.of("--port", "" + port, "--management-port", "" + managementPort));
-            all.addAll(List.of("--data", folder.toString(), "--set", "parvi.node.name=" + name));
+            Files.createDirectories(data);
+            relays.assign(name, ports.cluster);
+            var all = new ArrayList<>(List.of("--port", "" + ports.http, "--management-port", "" + ports.management));
+            all.addAll(List.of("--data", data.toString(), "--set", "parvi.node.name=" + name));
             all.addAll(List.of("--set", "parvi.node.formation.give-up-after=" + TestNode.START_MAX.toSeconds() + "s"));
             all.addAll(REGISTERS_AT_START);
             all.addAll(KEEPS_JVM_RUNNING);
             all.addAll(ENDS_SOON);
             all.addAll(arguments);
-            var launch = new JvmNode.Launch(
-                    nameOf(folder), name, port, managementPort, folder.resolve("node-" + port + ".log"), all, doubles);
-            return started(launch);
+            var log = data.resolve("node-" + ports.http + ".log");
+            return started(new JvmNode.Launch(nameOf(folder), name, ports.http, ports.management, log, all, doubles));
         } catch (IOException failure) {
             throw new UncheckedIOException("node " + name + " could not be started", failure);
         }

@@ -43,6 +43,11 @@ final class Relays implements NodeNetwork {
         threads = new ThreadGroup(cluster + "/network");
     }
 
+    /** Sets the port at which the other nodes reach this one from its next start on. */
+    synchronized void assign(String node, int port) {
+        ports.put(node, port);
+    }
+
     /** Starts to relay to this port, and returns the port for the other nodes. It stays the same when the node is restarted. */
     synchronized int open(String node, int target) throws IOException {
         var known = ports.get(node);

@@ -2,8 +2,8 @@ package dev.parvi.testkit.cassandra;
 
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -18,12 +18,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class Cassandra implements BeforeAllCallback, BeforeEachCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(Cassandra.class);
-    private static final AtomicInteger KEYSPACES = new AtomicInteger();
 
     private final int nodes;
     private final CassandraOptions options;
     private final boolean isShared;
-    private volatile @Nullable Ring ring;
+    private volatile @Nullable TemporaryRing ring;
 
     private Cassandra(int nodes, CassandraOptions options, boolean isShared) {
         this.nodes = nodes;
@@ -52,13 +51,12 @@ public final class Cassandra implements BeforeAllCallback, BeforeEachCallback {
 
     /** Returns a value for {@code parvi.persistence.store}. The tables do not exist yet: migrate, or set {@code auto-migrate}. */
     public String url(String keyspace) {
-        var contact = servers().contactPoint();
-        return "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/" + keyspace;
+        return ring().url(keyspace);
     }
 
     /** Returns the URL of a keyspace that no test of this JVM has used. */
     public String freshUrl() {
-        return url("test" + KEYSPACES.incrementAndGet());
+        return ring().freshUrl();
     }
 
     /** Returns the servers, which can be killed, frozen, thawed and restarted. */
@@ -67,11 +65,15 @@ public final class Cassandra implements BeforeAllCallback, BeforeEachCallback {
     }
 
     public CassandraServers servers() {
+        return ring().servers();
+    }
+
+    private TemporaryRing ring() {
         var started = ring;
         if (started == null)
             throw new IllegalStateException(
                     "Cassandra is started by JUnit: annotate the field with @RegisterExtension");
-        return started.servers();
+        return started;
     }
 
     @Override
@@ -88,6 +90,6 @@ public final class Cassandra implements BeforeAllCallback, BeforeEachCallback {
     private void start(ExtensionContext context) {
         var store = (isShared ? context.getRoot() : context).getStore(NAMESPACE);
         Object key = isShared ? nodes : this;
-        ring = store.getOrComputeIfAbsent(key, absent -> Ring.start(nodes, options), Ring.class);
+        ring = store.getOrComputeIfAbsent(key, absent -> TemporaryRing.start(nodes, options), TemporaryRing.class);
     }
 }
