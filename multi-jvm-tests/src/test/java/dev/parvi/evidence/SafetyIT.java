@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("faults")
+@Tag("nightly")
 @Isolated("A drill uses all processors, so nodes of other tests could not start.")
 class SafetyIT {
     private static final Duration DRILL = Duration.ofSeconds(48);

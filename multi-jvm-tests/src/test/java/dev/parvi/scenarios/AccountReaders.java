@@ -129,7 +129,7 @@ final class AccountReaders implements AutoCloseable {
         assertThat(inFeed).as("read in the feed").isSubsetOf(events);
         assertThat(inHistories).as("read in histories").isNotEmpty().isSubsetOf(events);
         assertThat(balances).as("answers of queries").isNotEmpty().isSubsetOf(explained);
-        Bank.eventually().alias("the feed has all events").until(() -> {
+        NodeApi.eventually().alias("the feed has all events").until(() -> {
             readFeed();
             return inFeed.containsAll(events);
         });
@@ -139,7 +139,7 @@ final class AccountReaders implements AutoCloseable {
     private List<Event> history(String account) throws IOException {
         var events = new ArrayList<Event>();
         while (true) {
-            var page = new Bank(nodes.get(0)).get("/account/" + account + "/events?after=" + events.size());
+            var page = NodeApi.of(nodes.get(0)).answer("/account/" + account + "/events?after=" + events.size());
             var found = JSON.readTree(page.body()).path("events");
             if (found.isEmpty()) return events;
             found.forEach(event -> events.add(Event.of(account, event)));

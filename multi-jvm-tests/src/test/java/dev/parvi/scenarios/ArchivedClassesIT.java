@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that nodes of a long suite map the classes of the libraries and of the test into memory. */
 class ArchivedClassesIT {
-    private static final int ENOUGH_STARTS = 4;
+    private static final int ENOUGH_STARTS = 10;
 
     @TempDir
     Path folder;

@@ -58,7 +58,7 @@ final class Audit {
 
     /** Waits until the consumers have finished all processes. Each must have had its effect exactly once. */
     static Audit afterConsumers(EventStore store, TestNode node) throws InvalidProtocolBufferException {
-        Bank.eventually()
+        NodeApi.eventually()
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> of(store).requireFinished());
         NodeApi.of(node).awaitIdleConsumers();

@@ -32,7 +32,7 @@ class AvailableReadsScenario {
     @Test
     void queries_continue_as_far_as_their_callers_permit(TestCluster cluster) throws IOException {
         var node = cluster.node("A");
-        var bank = new Bank(node);
+        var bank = NodeApi.of(node);
         for (var n = 0; n < ACCOUNTS; n++) bank.deposit("a" + n, 5);
         assertThat(read(node, 0, "Min-Revision", "2").statusCode()).isEqualTo(412);
         assertThat(read(node, 0, "Min-Revision", "latest").body()).contains("invalid-header", "Min-Revision");

@@ -2,11 +2,8 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -20,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A consumer has thousands of events to handle when the writes of its store begin to hang. Each event loads another account. */
 @NullMarked
-@Tag("faults")
+@Tag("features")
 class BacklogScenario {
     private static final int TRANSFERS = 3_000;
     private static final int DELIVERIES_MAX = 64;
@@ -28,40 +25,36 @@ class BacklogScenario {
 
     @Test
     void a_store_that_does_not_answer_gets_no_further_deliveries(@TempDir Path folder) throws Exception {
-        try (var cluster = TestCluster.start(folder, 1, List.of())) {
+        try (var cluster = TestCluster.startInOneJvm(folder, 1, List.of())) {
             var bank = restarted(cluster, "off");
-            IntStream.range(0, TRANSFERS)
-                    .parallel()
-                    .forEach(n -> bank.command(
-                            "/transfer/t" + n + "/start", "{\"from\":\"payer" + n + "\",\"to\":\"bob\",\"amount\":1}"));
+            IntStream.range(0, TRANSFERS).parallel().forEach(n -> bank.startTransfer("t" + n, "payer" + n, "bob", 1));
             var busy = restarted(cluster, "on");
-            Bank.eventually().until(() -> entitiesIn(busy.node()) > DELIVERIES_MAX);
+            NodeApi.eventually().until(() -> entitiesIn(busy) > DELIVERIES_MAX);
 
             try (var connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("parvi.db"));
                     var lock = connection.createStatement()) {
                 lock.execute("PRAGMA busy_timeout = 60000");
                 lock.execute("BEGIN IMMEDIATE");
                 Thread.sleep(ATTEMPT.multipliedBy(2).toMillis());
-                var before = entitiesIn(busy.node());
+                var before = entitiesIn(busy);
                 Thread.sleep(ATTEMPT.multipliedBy(4).toMillis());
 
                 assertThat(before).as("entities before the end of the backlog").isLessThan(TRANSFERS);
-                assertThat(entitiesIn(busy.node())).isLessThanOrEqualTo(before + DELIVERIES_MAX);
+                assertThat(entitiesIn(busy)).isLessThanOrEqualTo(before + DELIVERIES_MAX);
             }
             IntStream.range(0, TRANSFERS)
-                    .forEach(n -> Bank.eventually().until(() -> busy.status("t" + n), Bank.REFUSED::equals));
+                    .forEach(n -> NodeApi.eventually().until(() -> busy.status("t" + n), NodeApi.REFUSED::equals));
         }
     }
 
-    private static Bank restarted(TestCluster cluster, String consumers) {
+    private static NodeApi restarted(TestCluster cluster, String consumers) {
         cluster.apply(Fault.terminate("A"));
         cluster.set(Map.of("parvi.node.consumers", consumers));
         cluster.apply(Fault.restart("A"));
-        return new Bank(cluster.node("A"));
+        return NodeApi.of(cluster.node("A"));
     }
 
-    private static int entitiesIn(TestNode node) throws IOException {
-        var status = TestNode.send("GET", node.managementUrl() + "/status", "").body();
-        return new ObjectMapper().readTree(status).at("/entities/live").asInt();
+    private static int entitiesIn(NodeApi node) {
+        return node.management("/status").at("/entities/live").asInt();
     }
 }

@@ -15,6 +15,7 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.jvm.JavaCommands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -251,9 +252,9 @@ final class ClusterKitIT {
     @Tag("faults")
     @Test
     void nodes_end_with_the_process_of_their_test(@TempDir Path folder) throws IOException {
-        var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var test = new ProcessBuilder(
-                        java, "-cp", System.getProperty("java.class.path"), Starter.class.getName(), folder.toString())
+        var command = JavaCommands.of(Starter.class);
+        command.add(folder.toString());
+        var test = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (var lines = new BufferedReader(new InputStreamReader(test.getInputStream(), StandardCharsets.UTF_8))) {

@@ -3,6 +3,7 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.ScatteredNodes.managementPort;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,14 +37,14 @@ class ColdStartScenario {
     @Test
     void starved_nodes_form_one_cluster_each_time() throws IOException, InterruptedException {
         try (var names = SrvServer.start(NAME);
-                var nodes = ScatteredNodes.in(folder, Map.of(), settings(names))) {
+                var nodes = new ScatteredNodes(folder, ScatteredNodes.processes(Map.of()), settings(names))) {
             for (var start = 1; start <= STARTS; start++) {
                 for (var n = 0; n < NODES; n++) names.list(managementPort(nodes.add(NODES)));
                 var restarts = starve(nodes, new Random(start));
                 for (var n = 0; n < NODES; n++) {
-                    new Bank(nodes.get(n)).deposit("a", 1);
+                    NodeApi.of(nodes.get(n)).deposit("a", 1);
                     for (var reader = 0; reader < NODES; reader++)
-                        assertThat(new Bank(nodes.get(reader)).balance("a")).isEqualTo((start - 1L) * NODES + n + 1);
+                        assertThat(NodeApi.of(nodes.get(reader)).balance("a")).isEqualTo((start - 1L) * NODES + n + 1);
                 }
                 nodes.awaitOneCluster();
                 System.out.printf("cold start %d: one cluster, %d restarts%n", start, restarts);
@@ -69,7 +70,7 @@ class ColdStartScenario {
             restarts += nodes.restartEnded();
             var stopped = random.ints(round < PAUSES_MAX ? 2 : 0, 0, NODES)
                     .distinct()
-                    .mapToObj(nodes::get)
+                    .mapToObj(n -> (ProcessNode) nodes.get(n))
                     .toList();
             stopped.forEach(node -> ifAlive(node, node::freeze));
             Thread.sleep(random.nextInt(PAUSE_MILLIS_MAX));

@@ -101,7 +101,7 @@ final class CountsScenario {
             fill();
             server.execute("ALTER SYSTEM SET log_statement = 'all'");
             server.execute("SELECT pg_reload_conf()");
-            new NodeApi(cluster::url, cluster.node("A")::managementUrl).awaitIdleConsumers();
+            NodeApi.of(cluster).awaitIdleConsumers();
             Thread.sleep(UNTIL_QUIET.toMillis());
             var begin = count();
             Thread.sleep(IDLE.toMillis());

@@ -4,28 +4,20 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
-import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code {A, B, C}} under load: a crash or a freeze of any one loses nothing and applies nothing twice. */
+/** {@code {A, B, C}} under load: a crash loses nothing and applies nothing twice. {@link FaultSeriesScenario} has more faults. */
 @Order(3)
 class CrashScenario {
     private static final int CLIENTS = 6;
@@ -77,87 +69,17 @@ class CrashScenario {
     @Tag("quick")
     void a_crash_of_the_oldest_node_under_load_loses_nothing() throws IOException {
         stop();
-        crash(0);
-    }
 
-    @Tag("faults")
-    @ParameterizedTest(name = "'{A, B, C}' kill -9 {0} => the others answer for all")
-    @ValueSource(ints = {2, 1})
-    void a_crash_of_any_other_node_under_load_loses_nothing(int victim) throws IOException {
-        crash(victim);
-    }
-
-    private void crash(int victim) throws IOException {
         var nodes = three(PATIENT);
-        var survivors = new ArrayList<>(nodes);
-        survivors.remove(victim);
 
-        var driver = Driver.start(nodes, CLIENTS, "victim" + victim + "-", ENTITIES, history);
+        var driver = Driver.start(nodes, CLIENTS, "oldest-", ENTITIES, history);
         awaitMore();
         var fault = System.nanoTime();
-        nodes.get(victim).kill();
-        awaitMore();
-        driver.close();
-
-        judge("kill -9 of node " + (victim + 1), fault, driver, survivors);
-    }
-
-    @Tag("faults")
-    @Test
-    void a_crash_under_load_loses_nothing_on_cassandra_either(@TempDir Path data)
-            throws IOException, InterruptedException {
-        var nodes = new ArrayList<ProcessNode>();
-        try (var servers = CassandraServers.start(1, data.resolve("cassandra"), progress -> {})) {
-            var contact = servers.contactPoint();
-            var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort();
-            var config = ConfigFactory.parseString("parvi.persistence.store = \"" + url + "\"")
-                    .withFallback(ConfigFactory.load());
-            EventStore.migrate(config);
-            var arguments = new ArrayList<>(PATIENT);
-            arguments.add("--store=" + url);
-            for (var n = 0; n < 3; n++) nodes.add(QuietNodes.start(data, arguments.toArray(String[]::new)));
-            nodes.forEach(TestNode::awaitReady);
-            try (var feed = FeedFollower.start(EventStore.open(config))) {
-                var driver = Driver.start(nodes, CLIENTS, ENTITIES, history);
-                awaitMore();
-                var fault = System.nanoTime();
-                nodes.get(0).kill();
-                awaitMore();
-                driver.close();
-
-                judge("kill -9 of node 1 on Cassandra", fault, driver, nodes.subList(1, 3));
-                requireDelivered(feed, driver.revisions(nodes.get(1)));
-            }
-        } finally {
-            nodes.forEach(TestNode::close);
-        }
-    }
-
-    /** Requires that the feed reaches the last revision of every entity after writes have stopped. */
-    private static void requireDelivered(FeedFollower feed, Map<String, Long> heads) {
-        var expected = heads.entrySet().stream()
-                .collect(Collectors.toMap(head -> "account/" + head.getKey(), Map.Entry::getValue));
-        await().atMost(WAIT_MAX).untilAsserted(() -> assertThat(feed.reached()).containsAllEntriesOf(expected));
-        System.out.printf("the feed delivered %d events, including duplicates%n", feed.delivered());
-        assertThat(feed.faults()).isEmpty();
-    }
-
-    @Tag("faults")
-    @Test
-    void a_frozen_node_that_wakes_up_acknowledges_nothing_stale() throws IOException {
-        var nodes = three(List.of());
-        var driver = Driver.start(nodes, CLIENTS, "frozen-", ENTITIES, history);
-        awaitMore();
-        var fault = System.nanoTime();
-        nodes.get(0).freeze();
-        pause(Duration.ofSeconds(20));
-        nodes.get(0).thaw();
-        pause(Duration.ofSeconds(5));
-        driver.close();
-
-        judge("freeze of node 1 for 20 s", fault, driver, nodes.subList(1, 3));
-        // The node must leave or has left. The next test should not wait for that.
         nodes.get(0).kill();
+        awaitMore();
+        driver.close();
+
+        judge("kill -9 of the oldest node", fault, driver, nodes.subList(1, 3));
     }
 
     /** The node holds the write lock that all nodes need, and is never resumed. */
@@ -212,13 +134,5 @@ class CrashScenario {
     private void awaitMore() {
         var before = history.size();
         await().atMost(WAIT_MAX).until(() -> history.size() > before + ENOUGH);
-    }
-
-    private static void pause(Duration time) {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

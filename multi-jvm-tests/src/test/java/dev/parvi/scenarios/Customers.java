@@ -165,7 +165,7 @@ final class Customers implements AutoCloseable {
     /** Waits until this many more commands are acknowledged, or a client has failed. */
     void awaitMore(int commands) throws InterruptedException, ExecutionException {
         var wanted = receipts.size() + commands;
-        Bank.eventually()
+        NodeApi.eventually()
                 .until(() -> receipts.size() >= wanted || clients.stream().anyMatch(Future::isDone));
         for (var client : clients) if (client.isDone()) client.get();
     }

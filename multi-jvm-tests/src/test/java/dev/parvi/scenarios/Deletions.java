@@ -15,7 +15,6 @@ final class Deletions {
     private final List<Watched> watched = new ArrayList<>();
     private final Map<String, Deleted> deleted = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
-    private long gone;
 
     synchronized void watched(String viewer, String key, long revision, long beganNanos) {
         watched.add(new Watched(viewer, key, revision));
@@ -27,15 +26,6 @@ final class Deletions {
     synchronized void deleted(String viewer, String key, long revision) {
         var other = deleted.putIfAbsent(viewer, new Deleted(key, revision, System.nanoTime()));
         if (other != null) violations.add("deleted twice: " + viewer + " by " + other.key + " and " + key);
-    }
-
-    /** Records that a command was rejected because its viewer is deleted. The deletion is stored, but may not be acknowledged yet. */
-    synchronized void gone(String viewer) {
-        gone++;
-    }
-
-    synchronized void undecided(String what) {
-        violations.add("undecided: " + what);
     }
 
     /** Returns the key of any acknowledged command of this viewer. */
@@ -52,10 +42,6 @@ final class Deletions {
 
     synchronized int size() {
         return watched.size();
-    }
-
-    synchronized long goneCount() {
-        return gone;
     }
 
     /** Returns a description of each violation. Writes to the store must have stopped. */

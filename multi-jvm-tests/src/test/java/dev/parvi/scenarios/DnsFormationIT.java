@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm;
+import dev.parvi.testkit.onejvm.OneJvm.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation from only a DNS name, as in a StatefulSet. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("faults")
+@Tag("features")
 final class DnsFormationIT {
     private static final String NAME = "_management._tcp.nodes.parvi.test";
     /** A node that may form a cluster alone does so before it has sent this many queries. */
@@ -30,14 +31,16 @@ final class DnsFormationIT {
     Path folder;
 
     private SrvServer names;
+    private OneJvm jvm;
     private ScatteredNodes nodes;
 
     @BeforeEach
     void start() throws IOException {
         names = SrvServer.start(NAME);
-        nodes = ScatteredNodes.in(
+        jvm = new OneJvm(folder, List.of());
+        nodes = new ScatteredNodes(
                 folder,
-                Map.of(),
+                (name, data, arguments) -> jvm.start(name, data, Ports.free(), arguments),
                 List.of(
                         "parvi.node.formation.dns=" + NAME,
                         "pekko.io.dns.async-dns.nameservers=[\"127.0.0.1:" + names.port() + "\"]"));
@@ -45,7 +48,7 @@ final class DnsFormationIT {
 
     @AfterEach
     void stop() {
-        nodes.close();
+        jvm.close();
         names.close();
     }
 

@@ -3,10 +3,11 @@ package dev.parvi.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.testkit.drill.DrillCommand;
+import dev.parvi.testkit.jvm.JavaCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
@@ -23,10 +24,11 @@ class DrillScenario {
     /** With this seed, a kill and a restart fit into the short time. */
     @Test
     @Tag("faults")
-    void a_drill_passes_and_writes_its_report() throws Exception {
-        var drill = drill("--seed", "1", "--seconds", "19", "--nodes", "2", "--only", "kill-one");
+    void a_drill_runs_processes_and_writes_its_report() throws Exception {
+        var drill = drill("--seed=1", "--seconds=19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
 
         assertThat(drill.exit).as(drill.output).isZero();
+        assertThat(drill.output).containsPattern("processes that have ended: [1-9]");
         assertThat(drill.answer)
                 .contains("\"passed\":true")
                 .contains("\"lost\":0")
@@ -35,15 +37,6 @@ class DrillScenario {
                 .contains("<h1>Passed</h1>")
                 .contains("in 1 of 1 episodes")
                 .contains("parvi drill --seed 1 --seconds 19");
-    }
-
-    @Test
-    @Tag("faults")
-    void a_drill_runs_processes() throws Exception {
-        var drill = drill("--seed=1", "--seconds=19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
-
-        assertThat(drill.exit).as(drill.output).isZero();
-        assertThat(drill.output).containsPattern("processes that have ended: [1-9]");
     }
 
     @Test
@@ -90,16 +83,8 @@ class DrillScenario {
     }
 
     private Process start(String... options) throws IOException {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + folder,
-                "-Dparvi.terminal=false",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.parvi.testkit.drill.DrillCommand"));
+        var command =
+                JavaCommands.of(DrillCommand.class, "-Xmx512m", "-Djava.io.tmpdir=" + folder, "-Dparvi.terminal=false");
         command.addAll(List.of(options));
         command.addAll(
                 List.of("--json", "--report", folder.resolve("report.html").toString()));

@@ -126,18 +126,22 @@ final class Driver implements AutoCloseable {
         return Long.parseLong(answer.headers().firstValue("ETag").orElseThrow().replace("\"", ""));
     }
 
+    /** Sends one command to a random entity, and returns when its outcome is known. */
+    void deposit(String key) {
+        decide(prefix + ThreadLocalRandom.current().nextInt(entities), key);
+    }
+
     private void run() {
         for (var n = 0; n < COMMANDS_MAX && isRunning.get(); n++) {
-            var random = ThreadLocalRandom.current();
-            var key = Thread.currentThread().getName() + "-" + n;
-            decide(prefix + random.nextInt(entities), key);
+            deposit(Thread.currentThread().getName() + "-" + n);
             pause();
         }
     }
 
     private void decide(String entity, String key) {
         var begun = System.nanoTime();
-        while (System.nanoTime() - begun < timeout.toNanos()) {
+        while (System.nanoTime() - begun < timeout.toNanos()
+                && !Thread.currentThread().isInterrupted()) {
             var node = choose();
             if (sendOnce(node, entity, key)) return;
             if (node.isAlive()) history.requestFailed();

@@ -3,6 +3,7 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static dev.parvi.scenarios.TradeCluster.Age.NEW;
 import static dev.parvi.scenarios.TradeCluster.Age.OLD;
+import static dev.parvi.scenarios.TradeCluster.nameOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.core.positions.PositionLog;
@@ -10,7 +11,6 @@ import dev.parvi.core.positions.Positions;
 import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.scenarios.TradeCluster.Age;
-import dev.parvi.scenarios.TradeCluster.Node;
 import dev.parvi.scenarios.TradeProvider.Attempt;
 import dev.parvi.scenarios.trades.Trade;
 import dev.parvi.testkit.TestNode;
@@ -120,12 +120,12 @@ class EarlierProcessesScenario {
 
     private void update(TestStore kind) throws Exception {
         var old = new ArrayList<>(List.of(startOld(LAST_RELEASE, kind), cluster.start(OLD), cluster.start(OLD)));
-        old.forEach(Node::awaitReady);
+        old.forEach(TestNode::awaitReady);
         IntStream.range(0, CLIENTS).forEach(n -> clients.add(CompletableFuture.runAsync(() -> trade(n), threads)));
         awaitMoreTrades();
 
         var busy = provider.lastNode;
-        old.sort(Comparator.comparing(node -> !node.name().equals(busy)));
+        old.sort(Comparator.comparing(node -> !nameOf(node).equals(busy)));
         var updated = killAndReplace(old.get(0), NEW);
         var rolledBack = killAndReplace(updated, OLD);
         updated = stopAndReplace(old.get(1));
@@ -162,6 +162,31 @@ class EarlierProcessesScenario {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
+    void a_rollback_during_the_compensations_drops_no_unsettled_effect() throws Exception {
+        prepare(LAST_RELEASE, TestStore.SQLITE);
+        var updated = cluster.start(NEW).awaitReady();
+        Files.createFile(folder.resolve("bug"));
+        start("bug", "{}");
+        awaitHeld(List.of("bug"));
+        var refund = provider.stall(nameOf(updated));
+        api.post("/trade/bug/cancel", "{}");
+        eventually().until(refund::isDone);
+        updated.kill();
+
+        var old = cluster.start(OLD).awaitReady();
+        eventually()
+                .failFast(() -> assertThat(api.get("/trade/bug").path("status").asText())
+                        .isEqualTo("RUNNING"))
+                .until(() -> api.get("/trade/bug").path("held").asText().startsWith("CODE_"));
+        old.terminate();
+
+        cluster.start(NEW).awaitReady();
+        awaitStatus("bug", "CANCELLED");
+        assertThat(api.get("/trade/bug").findValuesAsText("what")).containsExactly("the step \"charge\"");
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
     void release_5_continues_only_its_own_later_runs_after_a_rollback() throws Exception {
         var old = updateAndRollBackInCharges(RELEASE_5);
@@ -174,7 +199,7 @@ class EarlierProcessesScenario {
     }
 
     /** Each release starts a trade with four runs, and is killed in a charge. Returns the node after the rollback. */
-    private Node updateAndRollBackInCharges(String release) throws IOException {
+    private TestNode updateAndRollBackInCharges(String release) throws IOException {
         var old = startOld(release, TestStore.SQLITE);
         startAndAwaitApproval("old", "{\"runs\":4}");
         killInNextCharge(old, "old");
@@ -200,9 +225,9 @@ class EarlierProcessesScenario {
         assertThat(List.of("old/3/charge", "old/2/charge")).allMatch(this::hasRunOnBothReleases);
     }
 
-    private void killInNextCharge(Node node, String... ids) {
+    private void killInNextCharge(TestNode node, String... ids) {
         var steps = provider.attempts.size() + ids.length;
-        var unused = provider.stall(node.name());
+        var unused = provider.stall(nameOf(node));
         for (var id : ids) api.post("/trade/" + id + "/approve", "{}");
         eventually().until(() -> provider.attempts.size() == steps);
         node.kill();
@@ -225,7 +250,7 @@ class EarlierProcessesScenario {
         api.post("/trade/command-retried/cancel", "{}");
         var held = List.of("bug-retried", "bug-abandoned", "step-retried", "step-abandoned", "command-retried");
         awaitHeld(held);
-        var stalled = provider.stall(old.name());
+        var stalled = provider.stall(nameOf(old));
         start("interrupted", "{}");
         eventually().until(stalled::isDone);
         old.kill();
@@ -320,19 +345,21 @@ class EarlierProcessesScenario {
         }
     }
 
-    private void requireRefusal(Node refused, int exitCode, Node reporter) {
-        eventually().until(() -> !refused.process().isAlive());
-        assertThat(refused.process().exitValue()).isEqualTo(exitCode);
-        assertThat(folder.resolve(reporter.name() + ".log"))
-                .content()
-                .contains("runs release 5 of Parvi or an older one");
+    private void requireRefusal(TestNode refused, int exitCode, TestNode reporter) {
+        eventually().until(() -> !refused.isAlive());
+        assertThat(refused.exitCode()).isEqualTo(exitCode);
+        assertThat(reporter.log()).content().contains("runs release 5 of Parvi or an older one");
     }
 
-    private Node startOld(String release, TestStore kind) throws IOException {
+    private void prepare(String release, TestStore kind) throws IOException {
         site = new Site(kind, folder);
         provider = new TradeProvider();
         cluster = new TradeCluster(Path.of(System.getProperty(release, "")), folder, site, provider);
-        api = new NodeApi(() -> cluster.anyNode().url(), () -> cluster.anyNode().managementUrl());
+        api = cluster.api();
+    }
+
+    private TestNode startOld(String release, TestStore kind) throws IOException {
+        prepare(release, kind);
         var node = cluster.start(OLD).awaitReady();
         for (var lot : List.of("lot1", "lot2"))
             api.post("/auction/" + lot + "/open", "{\"seller\":\"bob\",\"endsAt\":\"2095-01-01T00:00:00Z\"}");
@@ -343,21 +370,21 @@ class EarlierProcessesScenario {
     }
 
     /** Kills the node in the middle of a step, unless it runs none because the workers are on other nodes. */
-    private Node killAndReplace(Node node, Age age) throws IOException {
-        var isInStep = provider.stall(node.name())
+    private TestNode killAndReplace(TestNode node, Age age) throws IOException {
+        var isInStep = provider.stall(nameOf(node))
                 .completeOnTimeout(false, 10, TimeUnit.SECONDS)
                 .join();
         node.kill();
-        System.out.println("killed " + node.name() + (isInStep ? " in a step" : ""));
+        System.out.println("killed " + nameOf(node) + (isInStep ? " in a step" : ""));
         return add(age);
     }
 
-    private Node stopAndReplace(Node node) throws IOException {
+    private TestNode stopAndReplace(TestNode node) throws IOException {
         node.terminate();
         return add(NEW);
     }
 
-    private Node add(Age age) throws IOException {
+    private TestNode add(Age age) throws IOException {
         activeClients = 1;
         var node = cluster.start(age).awaitReady();
         activeClients = CLIENTS;
@@ -389,11 +416,7 @@ class EarlierProcessesScenario {
 
     private void start(String id, String request) {
         api.deposit("from-" + id, FUNDS);
-        var answer = eventually()
-                .until(
-                        () -> TestNode.send(
-                                "POST", api.url().get() + "/trade/" + id + "/run", request, "Prefer", "respond-async"),
-                        each -> each.statusCode() != 503 && each.statusCode() != 504);
+        var answer = api.answer("POST", "/trade/" + id + "/run", request, "Prefer", "respond-async");
         // The repetition of a request can already get the rejection.
         if (!answer.body().contains("sold out"))
             assertThat(answer.statusCode()).as(answer.body()).isIn(200, 202);
@@ -441,15 +464,9 @@ class EarlierProcessesScenario {
         }
     }
 
-    private void operate(String id, String action) throws Exception {
-        Release.current()
-                .run(
-                        folder.resolve("processes.log"),
-                        List.of(
-                                "processes",
-                                "trade/" + id,
-                                action,
-                                "--node=" + api.managementUrl().get()));
+    private void operate(String id, String action) {
+        Release.execute(
+                "processes", "trade/" + id, action, "--node=" + api.node().managementUrl());
     }
 
     private List<Long> balances(String id) {

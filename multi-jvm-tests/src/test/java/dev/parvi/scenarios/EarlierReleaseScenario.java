@@ -1,12 +1,12 @@
 package dev.parvi.scenarios;
 
 import static dev.parvi.scenarios.NodeApi.eventually;
-import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -53,16 +53,14 @@ class EarlierReleaseScenario {
     Path folder;
 
     private final Release earlier = Release.installedIn(Path.of(System.getProperty(FOLDER, "")));
-    private final List<Node> nodes = new CopyOnWriteArrayList<>();
-    private final NodeApi api = new NodeApi(() -> anyNode().url, () -> anyNode().managementUrl);
+    private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
+    private final NodeApi api = new NodeApi(this::anyNode);
     private final AtomicInteger transfers = new AtomicInteger();
     private final ExecutorService threads = Executors.newFixedThreadPool(4 * CLIENTS);
     private final AtomicInteger requests = new AtomicInteger();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private volatile boolean isOver;
     private ReluctantReceiver receiver;
-
-    private record Node(Process process, String url, String managementUrl) {}
 
     /** When the payer of a transfer gets its money. */
     private enum Funding {
@@ -85,7 +83,7 @@ class EarlierReleaseScenario {
         receiver.close();
         isOver = true;
         threads.shutdownNow();
-        nodes.forEach(node -> node.process.destroyForcibly().onExit().join());
+        nodes.forEach(TestNode::kill);
     }
 
     @Test
@@ -109,7 +107,7 @@ class EarlierReleaseScenario {
     private void update(List<String> store, boolean rollsBack) throws Exception {
         migrate(earlier, store);
         for (var n = 0; n < NODES; n++) nodes.add(start(earlier, store));
-        nodes.forEach(EarlierReleaseScenario::awaitReady);
+        nodes.forEach(TestNode::awaitReady);
         var clients = IntStream.range(0, 2 * CLIENTS)
                 .mapToObj(n -> CompletableFuture.runAsync(n < CLIENTS ? this::transfer : this::sendOnce, threads))
                 .toList();
@@ -132,50 +130,31 @@ class EarlierReleaseScenario {
     private void replace(int number, Release release, List<String> options, List<CompletableFuture<Void>> clients)
             throws Exception {
         awaitMoreTransfers(clients);
-        var old = nodes.get(number).process;
-        old.destroy();
-        assertThat(old.waitFor(2, TimeUnit.MINUTES)).as("the node has ended").isTrue();
+        nodes.get(number).terminate();
         nodes.set(number, start(release, options));
-        awaitReady(nodes.get(number));
+        nodes.get(number).awaitReady();
     }
 
     private void migrate(Release release, List<String> store) throws Exception {
         release.run(folder.resolve("migrate.log"), concat(store, "store", "migrate"));
     }
 
-    private Node start(Release release, List<String> store) throws IOException {
-        var port = TestNode.freePort();
-        var management = TestNode.freePort();
+    private TestNode start(Release release, List<String> store) {
+        var ports = Ports.free();
         // No node fails here, so a slow one must not be removed.
         var patience = "--set=parvi.node.failure.acceptable-pause=30s";
         var notice = "--set=parvi.node.drain.notice=5s";
-        var arguments = concat(
-                store,
-                "run",
-                "--stop-with-parent",
-                patience,
-                notice,
-                receiver.option(),
-                "--port=" + port,
-                "--management-port=" + management);
-        var process = release.start(folder.resolve("node-" + port + ".log"), arguments);
-        return new Node(process, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management);
+        var log = folder.resolve("node-" + ports.http() + ".log");
+        return new CommandNode(release, ports, log, concat(store, patience, notice, receiver.option()));
     }
 
     private static List<String> concat(List<String> last, String... first) {
         return Stream.concat(Stream.of(first), last.stream()).toList();
     }
 
-    private static void awaitReady(Node node) {
-        eventually()
-                .atMost(WAIT_MAX)
-                .failFast("the node has ended", () -> !node.process.isAlive())
-                .until(() -> isReady(node));
-    }
-
-    private static boolean isReady(Node node) {
+    private static boolean isReady(TestNode node) {
         try {
-            return TestNode.send("GET", node.managementUrl + "/ready", "").statusCode() == 200;
+            return TestNode.send("GET", node.managementUrl() + "/ready", "").statusCode() == 200;
         } catch (IOException notListening) {
             return false;
         }
@@ -188,7 +167,7 @@ class EarlierReleaseScenario {
             var node = anyNode();
             if (!isReady(node)) continue;
             var number = requests.getAndIncrement();
-            var account = node.url + "/account/once-" + number % 41;
+            var account = node.url() + "/account/once-" + number % 41;
             try {
                 var answer = number % 2 == 0
                         ? TestNode.send("POST", account + "/deposit", "{\"amount\":1}", "Idempotency-Key", "k" + number)
@@ -200,7 +179,7 @@ class EarlierReleaseScenario {
         }
     }
 
-    private Node anyNode() {
+    private TestNode anyNode() {
         return nodes.get(ThreadLocalRandom.current().nextInt(NODES));
     }
 

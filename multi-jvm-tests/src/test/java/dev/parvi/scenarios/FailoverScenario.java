@@ -41,7 +41,7 @@ class FailoverScenario {
 
             assertThat(promoted).contains("could not be sealed");
             var since = Instant.parse(promoted.replaceFirst("(?s).*Commands since (\\S+) may be lost.*", "$1"));
-            var nodes = next.startNodes(1);
+            var nodes = next.startNodesInThisJvm(1);
             List<Receipt> missing;
             try (var store = next.open()) {
                 assertThat(Audit.of(store).unfinished()).isNotEmpty();

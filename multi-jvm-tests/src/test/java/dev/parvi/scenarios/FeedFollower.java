@@ -14,18 +14,20 @@ final class FeedFollower implements AutoCloseable {
     private static final int PAGE = 200;
 
     private final EventStore store;
+    private final String prefix;
     private final Map<String, Long> reached = new ConcurrentHashMap<>();
     private final List<String> faults = new ArrayList<>();
     private final Thread thread = new Thread(this::run, "feed");
     private volatile boolean isOver;
-    private volatile long delivered;
 
-    private FeedFollower(EventStore store) {
+    private FeedFollower(EventStore store, String prefix) {
         this.store = store;
+        this.prefix = prefix;
     }
 
-    static FeedFollower start(EventStore store) {
-        var follower = new FeedFollower(store);
+    /** @param prefix the start of the names of the wanted entities */
+    static FeedFollower start(EventStore store, String prefix) {
+        var follower = new FeedFollower(store, prefix);
         follower.thread.setDaemon(true);
         follower.thread.start();
         return follower;
@@ -34,11 +36,6 @@ final class FeedFollower implements AutoCloseable {
     /** Returns the last delivered revision of each entity, by its name in the store. */
     Map<String, Long> reached() {
         return Map.copyOf(reached);
-    }
-
-    /** Returns the number of delivered events, including duplicates. */
-    long delivered() {
-        return delivered;
     }
 
     /** Returns the events that arrived before their predecessors. */
@@ -50,7 +47,7 @@ final class FeedFollower implements AutoCloseable {
         var cursor = "";
         while (!isOver) {
             try {
-                var page = store.feed(Slices.ALL, "", cursor, PAGE).join();
+                var page = store.feed(Slices.ALL, prefix, cursor, PAGE).join();
                 page.events().forEach(this::take);
                 cursor = page.next();
                 if (page.isLast()) Thread.sleep(100);
@@ -63,16 +60,14 @@ final class FeedFollower implements AutoCloseable {
     }
 
     private synchronized void take(StoredEvent event) {
-        delivered++;
+
         var before = reached.getOrDefault(event.entity(), 0L);
         if (event.revision() > before + 1) faults.add(event.entity() + " at " + event.revision() + " after " + before);
         if (event.revision() == before + 1) reached.put(event.entity(), event.revision());
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         isOver = true;
-        thread.join();
-        store.close();
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are known by a name, and by other ports than they listen on, as in containers on several hosts. */
-@Tag("faults")
+@Tag("features")
 final class ForwardedFormationIT {
     @TempDir
     Path folder;

@@ -104,7 +104,7 @@ class FreezeAndCutScenario {
 
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
     @Test
-    @Tag("faults")
+    @Tag("nightly")
     void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> {

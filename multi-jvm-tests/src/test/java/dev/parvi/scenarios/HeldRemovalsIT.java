@@ -38,7 +38,7 @@ class HeldRemovalsIT {
 
     @Test
     void an_erasure_waits_for_a_frozen_backup_and_goes_on_without_a_killed_one() throws Exception {
-        var node = site.startNodes(1, Pockets.arguments(folder)).node("A");
+        var node = site.startNodesInThisJvm(1, Pockets.arguments(folder)).node("A");
         var backup = site.parvi("backup", "--to", folder.resolve("backup").toString())
                 .awaitCut();
         WriteLock.freeze(false, site.file(), () -> backup.signal("STOP"), () -> backup.signal("CONT"));
@@ -59,7 +59,7 @@ class HeldRemovalsIT {
     void a_reset_consumer_that_cannot_start_from_the_state_is_held() throws Exception {
         var arguments = new ArrayList<>(Pockets.arguments(folder));
         arguments.add("--set=parvi.node.shortened-keep=[\"pocket=1s\"]");
-        var node = site.startNodes(1, arguments).node("A");
+        var node = site.startNodesInThisJvm(1, arguments).node("A");
         post(node.url() + "/pocket/p/add", "{\"amount\":1}");
         awaitText(node.url() + "/pocket/p/events", "earlierRemoved");
         assertThat(get(node.managementUrl() + "/consumers")).doesNotContain("startedFromState");
@@ -75,13 +75,13 @@ class HeldRemovalsIT {
     }
 
     private static void awaitErased(TestNode node) {
-        Bank.eventually()
+        NodeApi.eventually()
                 .atMost(WAIT_MAX)
                 .until(() -> !get(node.url() + "/profile/events").contains(MARKER));
     }
 
     private static void awaitText(String url, String text) {
-        Bank.eventually()
+        NodeApi.eventually()
                 .atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(get(url)).contains(text));
     }

@@ -52,7 +52,7 @@ final class IndexGrowthScenario {
     void lists_stay_right_while_an_index_grows_and_the_node_that_grows_it_is_killed() throws IOException {
         try (var site = new Site(TestStore.CASSANDRA, folder)) {
             var cluster = site.startNodes(3, SMALL);
-            var api = new NodeApi(cluster::url, cluster.node("A")::managementUrl);
+            var api = NodeApi.of(cluster);
             var fleets = List.of(new Fleet(api, "a"), new Fleet(api, "b"));
             var clients = fleets.stream()
                     .map(fleet -> CompletableFuture.runAsync(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("faults")
+@Tag("features")
 final class KubernetesFormationIT {
     private static final String LISTED = "Nodes listed by Kubernetes for app.kubernetes.io/instance=parvi: ";
 
@@ -34,7 +34,7 @@ final class KubernetesFormationIT {
         api = PodsApi.start(folder.resolve("account"));
         var settings = new ArrayList<>(api.settings());
         settings.add("parvi.node.formation.kubernetes=app.kubernetes.io/instance=parvi");
-        nodes = ScatteredNodes.in(folder, api.environment(), settings);
+        nodes = new ScatteredNodes(folder, ScatteredNodes.processes(api.environment()), settings);
     }
 
     @AfterEach

@@ -2,7 +2,6 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 @NullMarked
 @Tag("features")
@@ -29,20 +27,19 @@ final class LastCutIT {
         cluster.apply(Fault.restart("A"));
         var node = cluster.node("A");
         node.awaitReady();
-        new Bank(node).deposit("ann", 1);
-        Bank.eventually()
+        NodeApi.of(node).deposit("ann", 1);
+        NodeApi.eventually()
                 .until(() -> TestNode.send("GET", node.managementUrl() + "/status", "")
                         .body()
                         .contains("\"lastCut\":\""));
-        new Bank(node).deposit("ann", 2);
+        NodeApi.of(node).deposit("ann", 2);
         cluster.apply(Fault.terminate("A"));
-        Bank.eventually().until(() -> !node.isAlive());
+        NodeApi.eventually().until(() -> !node.isAlive());
 
         var store = "--store=sqlite:" + folder.resolve("restored.db");
-        assertThat(new CommandLine(Parvi.class).execute("restore", "--from", backup, store))
-                .isZero();
+        Release.execute("restore", "--from", backup, store);
         try (var restored = TestCluster.startInOneJvm(folder.resolve("nodes"), 1, List.of(store))) {
-            assertThat(new Bank(restored.node("A")).balance("ann")).isEqualTo(3);
+            assertThat(NodeApi.of(restored.node("A")).balance("ann")).isEqualTo(3);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -36,11 +37,14 @@ class MixedReleasesScenario {
     Path folder;
 
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
+    private OneJvm jvm;
+    private int started;
     private Path first = Path.of("");
     private Path second = Path.of("");
 
     @BeforeEach
     void package_both_releases() throws IOException {
+        jvm = new OneJvm(folder.resolve("data"), List.of());
         first = release(dev.parvi.scenarios.release1.Ledger.class);
         second = release(dev.parvi.scenarios.release2.Ledger.class);
     }
@@ -56,12 +60,14 @@ class MixedReleasesScenario {
     }
 
     private TestNode start(Path release) {
-        return QuietNodes.start(folder.resolve("data"), "--entities", release.toString());
+        var arguments = new ArrayList<>(QuietNodes.ARGUMENTS);
+        arguments.add("--entities=" + release);
+        return jvm.start("node-" + started++, arguments);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        jvm.close();
     }
 
     @Test
@@ -103,7 +109,7 @@ class MixedReleasesScenario {
 
         nodes.get(0).terminate();
 
-        assertThat(new Bank(nodes.get(1)).balance("a")).isZero();
+        assertThat(NodeApi.of(nodes.get(1)).balance("a")).isZero();
     }
 
     /** A node that cannot read an event must not skip it. */

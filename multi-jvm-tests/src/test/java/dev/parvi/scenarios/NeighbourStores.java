@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
-import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,7 +33,7 @@ interface NeighbourStores extends AutoCloseable {
         return switch (kind) {
             case SQLITE -> new SqliteFiles(folder);
             case POSTGRES -> new Schemas(folder, PostgresServer.startNew(), PostgresServer.startNew());
-            case CASSANDRA -> new Keyspaces(StoreServer.start(kind, folder, progress -> {}));
+            case CASSANDRA -> new Keyspaces(TemporaryRing.shared());
         };
     }
 
@@ -96,12 +96,15 @@ interface NeighbourStores extends AutoCloseable {
         }
     }
 
-    record Keyspaces(StoreServer server) implements NeighbourStores {
+    /** The names of the keyspaces are fixed, so only one test of a JVM may use them. */
+    record Keyspaces(TemporaryRing server) implements NeighbourStores {
         private static final ObjectMapper JSON = new ObjectMapper();
 
         @Override
         public Map<String, String> create(String name) {
-            return server.newStore(name);
+            var settings = Map.of(URL, server.url(name));
+            EventStore.migrate(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
+            return settings;
         }
 
         @Override
@@ -139,11 +142,6 @@ interface NeighbourStores extends AutoCloseable {
 
         private static SimpleStatement patient(String query, Object... values) {
             return SimpleStatement.newInstance(query, values).setTimeout(Duration.ofMinutes(1));
-        }
-
-        @Override
-        public void close() {
-            server.close();
         }
     }
 }

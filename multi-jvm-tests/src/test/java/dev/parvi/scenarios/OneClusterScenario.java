@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm;
+import dev.parvi.testkit.onejvm.OneJvm.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,9 +39,16 @@ class OneClusterScenario {
     Path folder = Path.of("");
 
     private final List<TestNode> nodes = new ArrayList<>();
+    private OneJvm jvm;
+
+    @BeforeEach
+    void prepare() {
+        jvm = new OneJvm(folder, List.of());
+    }
 
     @AfterEach
     void stop() {
+        jvm.close();
         nodes.forEach(TestNode::close);
     }
 
@@ -47,7 +57,7 @@ class OneClusterScenario {
         assertThat(balancesAfterTwoDeposits("")).containsExactly(101L, 101L);
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void without_a_common_roster_two_clusters_give_two_answers() {
         assertThat(balancesAfterTwoDeposits(CONTROL)).containsExactly(1L, 101L);
@@ -60,7 +70,7 @@ class OneClusterScenario {
         var replaced = nodes.get(0);
         await().atMost(WAIT_MAX).until(() -> !replaced.isAlive());
         assertThat(replaced.exitCode()).as(replaced.logged()).isEqualTo(REMOVED);
-        assertThat(new Bank(nodes.get(1)).get("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
+        assertThat(NodeApi.of(nodes.get(1)).answer("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
     }
 
     @Tag("faults")
@@ -69,28 +79,28 @@ class OneClusterScenario {
         assertThat(answersAfterReplacement(CONTROL)).contains("{\"balance\":\"1\"}");
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void an_import_is_refused_while_a_node_runs() throws Exception {
         var bank = importUnderNode("", REFUSED);
 
-        assertThat(bank.get("/account/a/events").body()).doesNotContain("deposited");
+        assertThat(bank.answer("/account/a/events").body()).doesNotContain("deposited");
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void without_a_common_roster_a_node_does_not_see_an_import() throws Exception {
         var bank = importUnderNode(CONTROL, 0);
 
-        assertThat(bank.get("/account/a/events").body()).contains("deposited");
+        assertThat(bank.answer("/account/a/events").body()).contains("deposited");
         assertThat(bank.balance("a")).isZero();
     }
 
     /** The roster of the copy lists the first node, which is alive, but uses the original. */
-    @Tag("faults")
+    @Tag("features")
     @Test
     void a_node_on_a_copy_of_the_database_founds_a_cluster_of_its_own() throws SQLException {
-        var original = new Bank(start(""));
+        var original = NodeApi.of(start(""));
         original.deposit("a", 1);
         try (var connection = DriverManager.getConnection("jdbc:" + store("shared.db"));
                 var copy = connection.prepareStatement("VACUUM INTO ?")) {
@@ -98,22 +108,22 @@ class OneClusterScenario {
             copy.execute();
         }
 
-        var restored = new Bank(startOn(store("copy.db")));
+        var restored = NodeApi.of(startOn(store("copy.db")));
         restored.deposit("a", 100);
 
         assertThat(List.of(original.balance("a"), restored.balance("a"))).containsExactly(1L, 101L);
     }
 
     /** Imports an account that the running node has in memory, without events. */
-    private Bank importUnderNode(String control, int exitCode) throws Exception {
+    private NodeApi importUnderNode(String control, int exitCode) throws Exception {
         var log = folder.resolve("transfer.log");
         var backup = folder.resolve("backup.parvi").toString();
         var source = startOn(store("source.db"));
-        new Bank(source).deposit("a", 100);
+        NodeApi.of(source).deposit("a", 100);
         Release.current().run(log, List.of("export", backup, "--store", store("source.db")));
         assertThat(log).as("the roster is not exported").content().contains("Exported 1 entit");
         source.kill();
-        var bank = new Bank(start(control));
+        var bank = NodeApi.of(start(control));
         assertThat(bank.balance("a")).isZero();
 
         var importing = Release.current().start(log, List.of("import", backup, "--store", store("shared.db")));
@@ -123,19 +133,19 @@ class OneClusterScenario {
     }
 
     private List<Long> balancesAfterTwoDeposits(String control) {
-        var first = new Bank(start(control));
+        var first = NodeApi.of(start(control));
         first.deposit("a", 1);
-        var second = new Bank(start(control));
+        var second = NodeApi.of(start(control));
         second.deposit("a", 100);
         return List.of(first.balance("a"), second.balance("a"));
     }
 
     /** The successor writes one account and only reads another, so no revision stops a late deposit into that one. */
     private List<String> answersAfterReplacement(String control) throws IOException {
-        var paused = start(control);
-        for (var account : List.of("a", "b")) new Bank(paused).deposit(account, 1);
+        var paused = startProcess(control);
+        for (var account : List.of("a", "b")) NodeApi.of(paused).deposit(account, 1);
         WriteLock.freeze(false, folder.resolve("shared.db"), paused::freeze, paused::thaw);
-        var successor = new Bank(start(control));
+        var successor = NodeApi.of(startProcess(control));
         successor.deposit("a", 100);
         assertThat(successor.balance("b")).isEqualTo(1);
 
@@ -160,20 +170,25 @@ class OneClusterScenario {
         return "sqlite:" + folder.resolve(file);
     }
 
-    private ProcessNode start(String control) {
+    private TestNode start(String control) {
         return startOn(control + store("shared.db"));
     }
 
-    private ProcessNode startOn(String store) {
-        var node = TestNode.start(
-                folder.resolve("node-" + nodes.size()),
-                "--store",
-                store,
-                "--set",
-                "parvi.node.cluster=one",
-                "--set",
-                "parvi.node.consumers=off");
+    private TestNode startOn(String store) {
+        var name = "node-" + nodes.size();
+        var node = jvm.start(name, folder.resolve(name), Ports.free(), arguments(store));
         nodes.add(node);
         return node.awaitReady();
+    }
+
+    private ProcessNode startProcess(String control) {
+        var data = folder.resolve("node-" + nodes.size());
+        var node = ProcessNode.start(ProcessNode.SMALL_JVM, data, arguments(control + store("shared.db")));
+        nodes.add(node);
+        return node.awaitReady();
+    }
+
+    private static List<String> arguments(String store) {
+        return List.of("--store", store, "--set=parvi.node.cluster=one", "--set=parvi.node.consumers=off");
     }
 }

@@ -1,27 +1,20 @@
 package dev.parvi.scenarios;
 
-import static dev.parvi.scenarios.Bank.COMPLETED;
-import static dev.parvi.scenarios.Bank.CONSUMER;
-import static dev.parvi.scenarios.Bank.REFUSED;
+import static dev.parvi.scenarios.NodeApi.COMPLETED;
+import static dev.parvi.scenarios.NodeApi.CONSUMER;
+import static dev.parvi.scenarios.NodeApi.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.runtime.command.Parvi;
-import dev.parvi.testkit.ProcessNode;
-import dev.parvi.testkit.TestNode;
-import java.io.IOException;
+import dev.parvi.testkit.cluster.TestCluster;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,16 +26,18 @@ class OneOutcomeScenario {
     @TempDir
     static Path folder;
 
-    private static Bank bank;
+    private static TestCluster cluster;
+    private static NodeApi bank;
 
     @BeforeAll
     static void start() {
-        bank = new Bank(TestNode.start(folder.resolve("data")).awaitReady());
+        cluster = TestCluster.startInOneJvm(folder.resolve("data"), 1, List.of());
+        bank = NodeApi.of(cluster.node("A"));
     }
 
     @AfterAll
     static void stop() {
-        bank.node().close();
+        cluster.close();
     }
 
     @Test
@@ -78,29 +73,28 @@ class OneOutcomeScenario {
     void a_refused_transfer_stays_refused_after_a_reset() {
         refuseAndFund("reset");
 
-        bank.reset(CONSUMER);
+        bank.reset(CONSUMER, "first");
 
         assertUnchanged(bank, "reset");
     }
 
     @Test
     @Order(4)
-    @Tag("faults")
     void a_refused_transfer_stays_refused_after_an_export_an_import_and_a_reset() throws Exception {
         refuseAndFund("restore");
         assertThat(bank.node().terminate()).isZero();
         var backup = folder.resolve("backup.parvi").toString();
-        parvi("export", backup, "--data", folder.resolve("data").toString());
-        parvi("import", backup, "--data", folder.resolve("restored").toString());
+        Release.execute("export", backup, "--data", folder.resolve("data").toString());
+        Release.execute("import", backup, "--data", folder.resolve("restored").toString());
 
-        try (var node = TestNode.start(folder.resolve("restored")).awaitReady()) {
-            var restored = new Bank(node);
+        try (var copy = TestCluster.startInOneJvm(folder.resolve("restored"), 1, List.of())) {
+            var restored = NodeApi.of(copy);
             assertThat(restored.transfer("continued", "restore-nothing", "restore-payee", 1))
                     .as("the consumer runs without an operator")
                     .isEqualTo(REFUSED);
             assertUnchanged(restored, "restore");
 
-            restored.reset(CONSUMER);
+            restored.reset(CONSUMER, "first");
 
             assertUnchanged(restored, "restore");
             assertThat(isStopped(restored)).isFalse();
@@ -109,8 +103,8 @@ class OneOutcomeScenario {
         }
     }
 
-    private static boolean isStopped(Bank bank) {
-        return !bank.consumer(CONSUMER, "stopped").getStringValue().isEmpty();
+    private static boolean isStopped(NodeApi bank) {
+        return !bank.consumer(CONSUMER).path("stopped").asText().isEmpty();
     }
 
     /** A transfer of 70 is refused. Its payer then gets 100, and transfers 10. */
@@ -123,7 +117,7 @@ class OneOutcomeScenario {
         bank.awaitIdle(CONSUMER);
     }
 
-    private static void assertUnchanged(Bank bank, String name) {
+    private static void assertUnchanged(NodeApi bank, String name) {
         bank.awaitIdle(CONSUMER);
         assertThat(bank.balance(name + "-payer")).isEqualTo(90);
         assertThat(bank.balance(name + "-payee")).isEqualTo(10);
@@ -136,22 +130,7 @@ class OneOutcomeScenario {
     }
 
     private static int outcome(String account, String key) {
-        return bank.get("/account/" + account + "/commands/" + URLEncoder.encode(key, StandardCharsets.UTF_8))
+        return bank.answer("/account/" + account + "/commands/" + URLEncoder.encode(key, StandardCharsets.UTF_8))
                 .statusCode();
-    }
-
-    private static void parvi(String... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(ProcessNode.SMALL_JVM);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Parvi.class.getName()));
-        command.addAll(List.of(arguments));
-        var output = folder.resolve(arguments[0] + ".log");
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (!process.waitFor(3, TimeUnit.MINUTES)) process.destroyForcibly().waitFor();
-        assertThat(process.exitValue()).as(Files.readString(output)).isZero();
     }
 }

@@ -3,10 +3,12 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.parvi.sharding.ReleaseNumbers;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.onejvm.OneJvm;
+import dev.parvi.testkit.onejvm.OneJvm.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,29 +46,35 @@ final class OneStoreScenario {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
-    private final List<Place> places = new ArrayList<>();
+    private final List<Ports> places = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
     private NeighbourStores stores;
+    private OneJvm jvm;
+
+    /** A setting, or empty for nodes that share their data folder. */
     private String formation = "";
+
     private int deposits;
 
     @BeforeEach
     void choosePlaces() throws IOException {
         stores = NeighbourStores.of(TestStore.SQLITE, folder);
-        while (places.size() <= C) places.add(new Place(TestNode.freePort(), TestNode.freePort(), TestNode.freePort()));
-        places.sort(Comparator.comparingInt(Place::management));
-        formation = "parvi.node.formation.contact-points=" + listOf(place -> "127.0.0.1:" + place.management);
+        jvm = new OneJvm(folder, List.of());
+        while (places.size() <= C) places.add(Ports.free());
+        places.sort(Comparator.comparingInt(Ports::management));
+        formation = "parvi.node.formation.contact-points=" + listOf(place -> "127.0.0.1:" + place.management());
     }
 
     @AfterEach
     void stop() {
+        jvm.close();
         nodes.forEach(Node::kill);
         stores.close();
     }
 
     @Test
     void a_node_on_a_clone_does_not_join_the_nodes_of_its_data_folder() throws Exception {
-        formation = "parvi.node.data=" + folder.resolve("data");
+        formation = "";
         var member = start(B, stores.create("own")).awaitReady();
         deposit(member);
 
@@ -75,7 +83,7 @@ final class OneStoreScenario {
         assertThat(member.members()).isEqualTo(1);
     }
 
-    @Tag("faults")
+    @Tag("features")
     @ParameterizedTest
     @EnumSource(TestStore.class)
     void only_a_node_with_the_store_of_the_members_joins_them(TestStore kind) throws Exception {
@@ -91,7 +99,7 @@ final class OneStoreScenario {
         members.get(A).terminate();
         var sameName = start(A, stores.create("wrong"), IMPATIENT);
         assertThat(sameName.awaitExit(NOT_JOINED))
-                .containsSubsequence("was not ready within", "production", REFUSAL, member.place.address());
+                .containsSubsequence("was not ready within", "production", REFUSAL, member.address);
         requireRefusal(start(A, stores.create("staging"), "parvi.node.cluster=staging"), member);
         requireRefusal(start(A, clone), member);
         assertThat(member.members()).isEqualTo(2);
@@ -101,7 +109,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void nodes_found_and_find_their_cluster_beside_a_foreign_one() throws Exception {
         var foreign = start(A, stores.create("other"), "parvi.node.formation.required-contact-points=1")
@@ -119,7 +127,7 @@ final class OneStoreScenario {
         assertThat(foreign.api().balance("a0")).isZero();
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void at_a_cold_start_the_founder_with_a_wrong_store_serves_nothing() throws Exception {
         var wrong = start(A, stores.create("wrong"), "parvi.node.formation.give-up-after=45s");
@@ -128,16 +136,15 @@ final class OneStoreScenario {
         second.awaitLine(REFUSAL);
         var third = start(C, own);
 
-        assertThat(wrong.awaitExit(NOT_JOINED))
-                .containsSubsequence("wrong.db", "needs 2 of the nodes", second.place.address());
+        assertThat(wrong.awaitExit(NOT_JOINED)).containsSubsequence("wrong.db", "needs 2 of the nodes", second.address);
         deposit(third.awaitReady());
         assertThat(second.awaitReady().members()).isEqualTo(2);
     }
 
-    @Tag("faults")
+    @Tag("features")
     @Test
     void seed_nodes_of_pekko_need_the_same_store_too() throws Exception {
-        formation = "pekko.cluster.seed-nodes=" + listOf(Place::address);
+        formation = "pekko.cluster.seed-nodes=" + listOf(OneStoreScenario::addressOf);
         var own = stores.create("own");
         var members = List.of(start(A, own), start(B, own), start(C, own));
         members.forEach(Node::awaitReady);
@@ -151,7 +158,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("faults")
+    @Tag("releases")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {
@@ -160,29 +167,29 @@ final class OneStoreScenario {
         members.forEach(Node::awaitReady);
         deposit(members.get(0));
 
-        requireRefusal(start(A, stores.create("wrong")), members.get(0));
-        requireRefusal(start(A, stores.cloneOf("own")), members.get(0));
+        requireRefusal(start(Release.current(), A, stores.create("wrong")), members.get(0));
+        requireRefusal(start(Release.current(), A, stores.cloneOf("own")), members.get(0));
 
-        deposit(start(A, own).awaitReady());
+        deposit(start(Release.current(), A, own).awaitReady());
     }
 
     /**
      * The foreign node is of release 5, which joins any cluster, and announces the current release. No shard of the accounts is allocated before it
      * has joined, so it would get its share.
      */
-    @Tag("faults")
+    @Tag("releases")
     @Test
     @EnabledIfSystemProperty(named = RELEASE_5, matches = ".+")
     void a_node_that_has_joined_with_a_clone_gets_no_work_and_is_removed() throws Exception {
         var own = stores.create("own");
-        var member =
-                start(B, own, "parvi.node.formation.required-contact-points=1").awaitReady();
+        var member = start(Release.current(), B, own, "parvi.node.formation.required-contact-points=1")
+                .awaitReady();
         var foreign =
                 start(release(RELEASE_5), A, stores.cloneOf("own"), "pekko.cluster.roles=" + ReleaseNumbers.roles());
-        eventually().until(() -> member.logged().contains(foreign.place.address() + " has joined"));
+        eventually().until(() -> member.logged().contains(foreign.address + " has joined"));
 
         var answer = TestNode.send(
-                "POST", foreign.api().url().get() + "/account/a0/deposit", "{\"amount\":7}", "Request-Timeout", "5");
+                "POST", foreign.node.url() + "/account/a0/deposit", "{\"amount\":7}", "Request-Timeout", "5");
         assertThat(answer.statusCode()).as(answer.body()).isIn(503, 504);
         deposit(member);
         for (var n = 0; n < ACCOUNTS; n++) member.api().startTransfer("t" + n, 1);
@@ -192,14 +199,13 @@ final class OneStoreScenario {
                 .isEqualTo(2);
 
         foreign.awaitExit(REMOVED);
-        assertThat(member.logged()).containsSubsequence(foreign.place.address() + " has not proved", "own.db");
-        deposit(start(A, own).awaitReady());
+        assertThat(member.logged()).containsSubsequence(foreign.address + " has not proved", "own.db");
+        deposit(start(Release.current(), A, own).awaitReady());
     }
 
     /** Ends the foreign node, and requires that the member has lost nothing by it. */
     private void requireRefusal(Node foreign, Node member) throws IOException {
-        assertThat(foreign.awaitLine(REFUSAL))
-                .containsSubsequence(foreign.place.address(), "store ", REFUSAL, member.place.address());
+        assertThat(foreign.awaitLine(REFUSAL)).containsSubsequence(foreign.address, "store ", REFUSAL, member.address);
         deposit(member);
         assertThat(foreign.members()).isZero();
         foreign.kill();
@@ -215,7 +221,7 @@ final class OneStoreScenario {
         }
     }
 
-    private String listOf(Function<Place, String> address) {
+    private String listOf(Function<Ports, String> address) {
         return places.stream().map(address).collect(Collectors.joining("\",\"", "[\"", "\"]"));
     }
 
@@ -223,93 +229,88 @@ final class OneStoreScenario {
         return Release.installedIn(Path.of(System.getProperty(property, "")));
     }
 
-    private Node start(int place, Map<String, String> store, String... settings) throws IOException {
-        return start(Release.current(), place, store, settings);
+    private Node start(int place, Map<String, String> store, String... settings) {
+        var data = folder.resolve(formation.isEmpty() ? "data" : "node-" + nodes.size());
+        return added(
+                place, jvm.start(TestCluster.names(3).get(place), data, places.get(place), arguments(store, settings)));
     }
 
-    private Node start(Release release, int number, Map<String, String> store, String... settings) throws IOException {
-        var place = places.get(number);
+    /** Starts a process. It cannot form a cluster with nodes in this JVM, whose relays pass only each other's data. */
+    private Node start(Release release, int place, Map<String, String> store, String... settings) {
         var name = "node-" + nodes.size();
+        var arguments = arguments(store, settings);
+        arguments.add("--data=" + folder.resolve(name));
+        return added(place, new CommandNode(release, places.get(place), folder.resolve(name + ".log"), arguments));
+    }
+
+    private List<String> arguments(Map<String, String> store, String... settings) {
         var all = new ArrayList<>(List.of(
                 "parvi.node.overlay=test",
                 // No member fails here, so a slow one must not be removed.
                 "parvi.node.failure.acceptable-pause=20s",
-                "parvi.node.cluster=production",
-                "parvi.node.data=" + folder.resolve(name),
-                "parvi.node.port=" + place.cluster,
-                "parvi.node.management.port=" + place.management,
-                "parvi.http.port=" + place.http,
-                formation));
+                "parvi.node.cluster=production"));
+        if (!formation.isEmpty()) all.add(formation);
         store.forEach((key, value) -> all.add(key + "=" + value));
         all.addAll(List.of(settings));
-        var arguments = new ArrayList<>(List.of("run", "--stop-with-parent"));
-        all.forEach(setting -> arguments.add("--set=" + setting));
-        var log = folder.resolve(name + ".log");
-        var node = new Node(place, release.start(log, arguments), log);
+        all.replaceAll(setting -> "--set=" + setting);
+        return all;
+    }
+
+    private Node added(int place, TestNode started) {
+        var node = new Node(addressOf(places.get(place)), started);
         nodes.add(node);
         return node;
     }
 
-    /** The ports of a node. */
-    private record Place(int cluster, int management, int http) {
-        String address() {
-            return "pekko://parvi@127.0.0.1:" + cluster;
-        }
+    private static String addressOf(Ports place) {
+        return "pekko://parvi@127.0.0.1:" + place.cluster();
     }
 
-    private record Node(Place place, Process process, Path log) {
+    private record Node(String address, TestNode node) {
         NodeApi api() {
-            return new NodeApi(() -> "http://127.0.0.1:" + place.http, () -> "http://127.0.0.1:" + place.management);
+            return NodeApi.of(node);
         }
 
         String logged() throws IOException {
-            return Files.readString(log);
+            return Files.readString(node.log());
         }
 
-        int members() throws IOException {
-            var status = TestNode.send("GET", api().managementUrl().get() + "/status", "");
-            return new ObjectMapper()
-                    .readTree(status.body())
-                    .required("members")
-                    .size();
+        int members() {
+            return api().management("/status").required("members").size();
         }
 
         Node awaitReady() {
-            eventually()
-                    .failFast("the node has ended: " + log, () -> !process.isAlive())
-                    .until(this::isReady);
+            node.awaitReady();
             return this;
         }
 
         /** Returns the log. The node must not become ready meanwhile. */
         String awaitLine(String text) {
             return eventually()
-                    .failFast("the node serves or has ended: " + log, () -> isReady() || !process.isAlive())
+                    .failFast("the node serves or has ended: " + node.log(), () -> isReady() || !node.isAlive())
                     .until(this::logged, all -> all.contains(text));
         }
 
         /** Returns the log. The node must not become ready meanwhile. */
         String awaitExit(int code) throws IOException {
-            eventually().failFast("the node serves: " + log, this::isReady).until(() -> !process.isAlive());
-            assertThat(process.exitValue()).as(logged()).isEqualTo(code);
+            eventually()
+                    .failFast("the node serves: " + node.log(), this::isReady)
+                    .until(() -> !node.isAlive());
+            assertThat(node.exitCode()).as(logged()).isEqualTo(code);
             return logged();
         }
 
         void terminate() {
-            process.destroy();
-            eventually().until(() -> !process.isAlive());
+            node.terminate();
         }
 
         void kill() {
-            // onExit watches the id, which another process may have got since this one has ended.
-            if (process.isAlive()) process.destroyForcibly().onExit().join();
+            node.kill();
         }
 
         private boolean isReady() {
             try {
-                return TestNode.send("GET", api().managementUrl().get() + "/ready", "")
-                                .statusCode()
-                        == 200;
+                return TestNode.send("GET", node.managementUrl() + "/ready", "").statusCode() == 200;
             } catch (IOException notListening) {
                 return false;
             }

@@ -1,7 +1,7 @@
 package dev.parvi.scenarios;
 
-import static dev.parvi.scenarios.Bank.CONSUMER;
-import static dev.parvi.scenarios.Bank.REFUSED;
+import static dev.parvi.scenarios.NodeApi.CONSUMER;
+import static dev.parvi.scenarios.NodeApi.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.testkit.cluster.ClusterTest;
@@ -35,7 +35,7 @@ class PausedReceiverScenario {
 
     @Test
     void late_attempts_of_a_rejected_withdrawal_take_no_money(TestCluster cluster) {
-        var bank = new Bank(cluster.node("A"));
+        var bank = NodeApi.of(cluster.node("A"));
         warmUp(cluster);
 
         cluster.apply(Fault.freeze("C"));
@@ -47,19 +47,19 @@ class PausedReceiverScenario {
         cluster.apply(Fault.jumpClock("C", Duration.ofMinutes(-10)));
         cluster.apply(Fault.partition("A B | C"));
         cluster.apply(Fault.thaw("C"));
-        Bank.eventually().until(() -> !cluster.node("C").isAlive());
+        NodeApi.eventually().until(() -> !cluster.node("C").isAlive());
 
         bank.awaitIdle(CONSUMER);
         // The owners' memory may not have what the paused node has stored, but histories do.
         assertThat(IntStream.range(0, TRANSFERS).mapToObj(n -> "/account/payer" + n + "/events"))
-                .filteredOn(history -> bank.get(history).body().contains("withdrawn"))
+                .filteredOn(history -> bank.answer(history).body().contains("withdrawn"))
                 .isEmpty();
         assertThat(bank.held(CONSUMER)).isEmpty();
     }
 
     /** Gives each node shards of both types, and loads the classes that the paused node needs before it notices its removal. */
     private static void warmUp(TestCluster cluster) {
-        var banks = cluster.nodes().stream().map(Bank::new).toList();
+        var banks = cluster.nodes().stream().map(NodeApi::of).toList();
         inParallel(30, client -> {
             var bank = banks.get(client % banks.size());
             for (var n = 0; n < 20; n++) {

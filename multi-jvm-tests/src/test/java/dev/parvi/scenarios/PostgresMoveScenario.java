@@ -45,7 +45,7 @@ class PostgresMoveScenario {
             blue.execute("DO 'BEGIN FOR n IN 1..50000 LOOP PERFORM pg_current_xact_id(); ROLLBACK; END LOOP; END'");
             createTables(blue);
             try (var cluster = start(3, blue, green)) {
-                var api = new NodeApi(cluster::url, cluster.node("A")::managementUrl);
+                var api = NodeApi.of(cluster);
                 var load = CompletableFuture.runAsync(() -> {
                     while (isLoaded) pay(api, started.getAndIncrement());
                 });
@@ -146,7 +146,7 @@ class PostgresMoveScenario {
         NodeApi.eventually()
                 .until(() -> TestNode.send(
                                         "POST",
-                                        api.url().get() + "/wire/" + number + "/run",
+                                        api.node().url() + "/wire/" + number + "/run",
                                         wire,
                                         "Prefer",
                                         "respond-async")

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -137,15 +138,13 @@ class ReleasedDataIT {
             var data = folder.resolve(name);
             if (!store.isEmpty()) run(List.of("store", "migrate"), data, store);
             run(command, data, store);
-            try (var node = TestNode.start(data, store.toArray(String[]::new))) {
-                requireWorking(node.awaitReady());
-            }
+            open(data, store, this::requireWorking);
         }
     }
 
-    private void run(List<String> command, Path data, List<String> store) throws Exception {
+    private static void run(List<String> command, Path data, List<String> store) {
         var arguments = Stream.of(command, List.of("--data=" + data), store).flatMap(List::stream);
-        Release.current().run(folder.resolve("commands.log"), arguments.toList());
+        Release.execute(arguments.toArray(String[]::new));
     }
 
     /** The export of that release has no scheduled commands, so the consumers that schedule them must receive their events again. */
@@ -272,8 +271,12 @@ class ReleasedDataIT {
     }
 
     private void open(ThrowingConsumer<TestNode> check, String... arguments) {
-        try (var node = TestNode.start(folder.resolve("data"), arguments)) {
-            check.accept(node.awaitReady());
+        open(folder.resolve("data"), List.of(arguments), check);
+    }
+
+    private static void open(Path data, List<String> arguments, ThrowingConsumer<TestNode> check) {
+        try (var cluster = TestCluster.startInOneJvm(data, 1, arguments)) {
+            check.accept(cluster.node("A"));
         }
     }
 

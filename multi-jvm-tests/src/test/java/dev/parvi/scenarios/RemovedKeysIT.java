@@ -51,13 +51,13 @@ class RemovedKeysIT {
             killDuringRemoval(site).terminate();
 
             var export = folder.resolve("all.parvi").toString();
-            site.parvi("export", export).awaitExit(0);
-            imported.parvi("import", export).awaitExit(0);
+            site.execute("export", export);
+            imported.execute("import", export);
             var backup = folder.resolve("backup").toString();
-            site.parvi("backup", "--once", "--to", backup).awaitExit(0);
-            restored.parvi("restore", "--from", backup).awaitExit(0);
+            site.execute("backup", "--once", "--to", backup);
+            restored.execute("restore", "--from", backup);
             standby.parvi("follow", "--from", site.url()).awaitCut().kill();
-            standby.parvi("promote").awaitExit(0);
+            standby.execute("promote");
 
             for (var copy : List.of(imported, restored, standby)) {
                 var node = start(copy);
@@ -95,7 +95,7 @@ class RemovedKeysIT {
                     .join();
             var cluster = site.startNodes(1, Pockets.arguments(folder));
             Copies.release(logs, BACKUP).join();
-            Bank.eventually()
+            NodeApi.eventually()
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> logs.head(DIGESTS).join() > 0);
             cluster.process("A").kill();
@@ -105,7 +105,7 @@ class RemovedKeysIT {
 
             var node = start(site);
             // A store marks all events as removed at once, and then deletes them from the start.
-            Bank.eventually()
+            NodeApi.eventually()
                     .until(() -> logs.read(POCKET, 1, KEYS, 1).join().isEmpty()
                             && logs.find(POCKET, "key-" + KEYS, KEYS).join().isEmpty());
             assertThat(logs.head(DIGESTS).join()).as("one digest for each key").isEqualTo(KEYS);
@@ -156,13 +156,13 @@ class RemovedKeysIT {
 
     /** Repeats the request until it has a definite answer. */
     private static String send(String method, String url, String body, String... headers) {
-        return Bank.eventually()
+        return NodeApi.eventually()
                 .pollDelay(Duration.ZERO)
                 .until(() -> TestNode.send(method, url, body, headers), answer -> answer.statusCode() < 503)
                 .body();
     }
 
     private TestNode start(Site site) throws IOException {
-        return site.startNodes(1, Pockets.arguments(folder)).node("A");
+        return site.startNodesInThisJvm(1, Pockets.arguments(folder)).node("A");
     }
 }

@@ -20,23 +20,24 @@ class RepeatedFeedScenario {
 
     @Test
     void a_query_after_a_restart_does_not_charge_a_winner_whose_payment_was_rejected(TestCluster cluster) {
-        var bank = new Bank(cluster.node("A"));
+        var bank = NodeApi.of(cluster.node("A"));
         // The first command is slow, and the bid must arrive before the end.
         bank.deposit("warm", 1);
-        bank.get("/auction/vase");
-        bank.command(
+        bank.answer("/auction/vase");
+        bank.post(
                 "/auction/vase/open",
                 "{\"seller\":\"bob\",\"endsAt\":\"" + Instant.now().plusSeconds(10) + "\"}");
-        bank.command("/auction/vase/bid", "{\"bidder\":\"ann\",\"amount\":70}");
+        bank.post("/auction/vase/bid", "{\"bidder\":\"ann\",\"amount\":70}");
         // The next attempt to collect the money is due in six hours.
-        Bank.eventually().until(() -> bank.explain("auction/vase").contains("\"Remind\""));
+        NodeApi.eventually()
+                .until(() -> bank.management("/explain/auction/vase").toString().contains("\"Remind\""));
         bank.awaitIdle(CONSUMER);
         bank.deposit("ann", 100);
 
         cluster.apply(Fault.terminate("A"));
         cluster.apply(Fault.restart("A"));
-        var restarted = new Bank(cluster.node("A"));
-        assertThat(restarted.get("/auction/vase").body()).contains("STATUS_SOLD");
+        var restarted = NodeApi.of(cluster.node("A"));
+        assertThat(restarted.answer("/auction/vase").body()).contains("STATUS_SOLD");
 
         // When a later transfer has ended, the feed shows the repeated event too.
         restarted.transfer("later", "warm", "sink", 1);

@@ -49,7 +49,7 @@ class RepeatedRunScenario {
         var clients = Executors.newCachedThreadPool();
         try (var site = new Site(kind, folder)) {
             var cluster = site.startNodes(1);
-            var api = new NodeApi(cluster::url, () -> cluster.node("A").managementUrl());
+            var api = NodeApi.of(cluster);
             api.deposit("ann", FUNDS);
             for (var n = 0; n < WIRES; n++)
                 assertThat(run(cluster, n, "bob", n % 3 == 2 ? "respond-async" : "wait=60")

@@ -62,7 +62,7 @@ class RestoreScenario {
             customers.start(source.startNodesInThisJvm(2).nodes());
             moments = backUpWithKills(source, 2, Duration.ofSeconds(15));
             begun = Instant.now();
-            source.parvi("export", export).awaitExit(0);
+            source.execute("export", export);
             ended = Instant.now();
             customers.stop();
             receipts = customers.receipts();
@@ -70,7 +70,7 @@ class RestoreScenario {
 
         for (var moment : moments.subList(0, 3)) restoreInSqlite(moment, receipts);
         try (var target = new Site(TestStore.SQLITE, folder.resolve("imported"))) {
-            target.parvi("import", export).awaitExit(0);
+            target.execute("import", export);
             System.out.println("Export: " + finish(target, begun, ended, receipts));
         }
     }

@@ -63,7 +63,7 @@ class RetentionIT {
     RetentionIT(@TempDir Path folder) throws IOException {
         this.folder = folder;
         this.site = new Site(TestStore.SQLITE, folder);
-        this.node = site.startNodes(1, Pockets.arguments(folder)).node("A");
+        this.node = site.startNodesInThisJvm(1, Pockets.arguments(folder)).node("A");
     }
 
     @AfterAll
@@ -164,7 +164,7 @@ class RetentionIT {
         }
         add("pocket/held", 1, "");
 
-        Bank.eventually()
+        NodeApi.eventually()
                 .until(() -> TestNode.send("GET", node.managementUrl() + "/retention", "")
                         .body()
                         .contains("pocket/held"));
@@ -193,7 +193,7 @@ class RetentionIT {
         assertThat(add("profile/hooked", 2, "", "Idempotency-Key", key).body()).contains("was executed");
 
         for (var entity : entities) {
-            Bank.eventually()
+            NodeApi.eventually()
                     .untilAsserted(() -> assertThat(
                                     add(entity, 2, "", "Idempotency-Key", key).body())
                             .contains("key-expired"));
@@ -214,7 +214,7 @@ class RetentionIT {
 
         try (var store = site.open()) {
             var logs = new StoreAdapter(store);
-            Bank.eventually()
+            NodeApi.eventually()
                     .until(() -> logs.read(DataKind.REMOVED_KEYS.prefix() + "pocket/gone", 1, 1, 1)
                             .join()
                             .isEmpty());
@@ -242,7 +242,7 @@ class RetentionIT {
                         .body())
                 .contains("key-expired");
         try (var store = site.open()) {
-            Bank.eventually()
+            NodeApi.eventually()
                     .until(() -> new StoreAdapter(store)
                             .read(".steps/profiling/profile/p", 1, 99, 1)
                             .join()
@@ -274,12 +274,12 @@ class RetentionIT {
             try (var store = paused.open()) {
                 new Promotion(store, Progress.silent(), CopyHost.SYSTEM).force();
             }
-            var waiting = paused.startNodes(1, arguments).node("A");
+            var waiting = paused.startNodesInThisJvm(1, arguments).node("A");
             TestNode.send("POST", waiting.url() + "/pocket/idle/add", "{\"amount\":1}");
-            var working = quiet.startNodes(1, arguments).node("A");
+            var working = quiet.startNodesInThisJvm(1, arguments).node("A");
             TestNode.send("POST", working.url() + "/pocket/idle/add", "{\"amount\":1}");
 
-            Bank.eventually()
+            NodeApi.eventually()
                     .atMost(Duration.ofSeconds(45))
                     .untilAsserted(() -> assertThat(TestNode.send("GET", working.url() + "/pocket/idle/events", "")
                                     .body())
@@ -342,7 +342,7 @@ class RetentionIT {
     }
 
     private void awaitText(String path, String text) {
-        Bank.eventually()
+        NodeApi.eventually()
                 .atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(get(path)).contains(text));
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.parvi.scenarios.pockets.Pockets;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,15 +31,17 @@ class RetentionReleasesIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
     private final Path folder;
-    private final List<TestNode> nodes = new ArrayList<>();
+    private final OneJvm jvm;
+    private int started;
 
     RetentionReleasesIT(@TempDir Path folder) {
         this.folder = folder;
+        this.jvm = new OneJvm(folder.resolve("data"), List.of());
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        jvm.close();
     }
 
     @Test
@@ -104,9 +107,7 @@ class RetentionReleasesIT {
     }
 
     private TestNode start(List<String> arguments) {
-        var node = TestNode.start(folder.resolve("data"), arguments.toArray(String[]::new));
-        nodes.add(node);
-        return node.awaitReady();
+        return jvm.start("node-" + started++, arguments).awaitReady();
     }
 
     private static void add(TestNode node, String entity) throws IOException {

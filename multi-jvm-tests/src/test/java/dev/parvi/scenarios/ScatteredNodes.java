@@ -23,22 +23,26 @@ final class ScatteredNodes implements AutoCloseable {
     private static final Pattern MEMBER = Pattern.compile("\"address\":\"([^\"]+)\"");
 
     private final Path folder;
-    private final Map<String, String> environment;
+    private final Launcher launcher;
     private final List<String> settings;
-    private final List<ProcessNode> nodes = new ArrayList<>();
+    private final List<TestNode> nodes = new ArrayList<>();
 
-    private ScatteredNodes(Path folder, Map<String, String> environment, List<String> settings) {
-        this.folder = folder;
-        this.environment = environment;
-        this.settings = settings;
+    /** Starts a node with its name, its data folder and further arguments of {@code parvi run}. */
+    interface Launcher {
+        TestNode start(String name, Path data, List<String> arguments);
     }
 
-    /** Creates the store. All nodes get this environment and these settings. */
-    static ScatteredNodes in(Path folder, Map<String, String> environment, List<String> settings) {
-        var nodes = new ScatteredNodes(folder, environment, settings);
-        EventStore.migrate(ConfigFactory.parseString("parvi.persistence.store = \"" + nodes.store() + "\"")
+    /** Creates the store. All nodes get these settings. */
+    ScatteredNodes(Path folder, Launcher launcher, List<String> settings) {
+        this.folder = folder;
+        this.launcher = launcher;
+        this.settings = settings;
+        EventStore.migrate(ConfigFactory.parseString("parvi.persistence.store = \"" + store() + "\"")
                 .withFallback(ConfigFactory.load()));
-        return nodes;
+    }
+
+    static Launcher processes(Map<String, String> environment) {
+        return (name, data, arguments) -> ProcessNode.start(ProcessNode.SMALL_JVM, environment, data, data, arguments);
     }
 
     /** Starts one node of a cluster of this size. */
@@ -50,13 +54,12 @@ final class ScatteredNodes implements AutoCloseable {
         all.addAll(List.of(more));
         var arguments = new ArrayList<>(List.of("--store", store()));
         for (var setting : all) arguments.addAll(List.of("--set", setting));
-        var data = folder.resolve(name);
-        var node = ProcessNode.start(ProcessNode.SMALL_JVM, environment, data, data, arguments);
+        var node = launcher.start(name, folder.resolve(name), arguments);
         nodes.add(node);
         return node;
     }
 
-    ProcessNode get(int number) {
+    TestNode get(int number) {
         return nodes.get(number);
     }
 
@@ -116,7 +119,7 @@ final class ScatteredNodes implements AutoCloseable {
     }
 
     /** Returns the address of the node, and then those of all members, the oldest first. */
-    static List<String> addresses(TestNode node) {
+    private static List<String> addresses(TestNode node) {
         try {
             return MEMBER.matcher(TestNode.send("GET", node.managementUrl() + "/status", "")
                             .body())

@@ -3,8 +3,10 @@ package dev.parvi.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
@@ -14,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** A store with its server, its nodes and the {@code parvi} commands that run on it. Closing it ends them all. */
+/** A store with its nodes and the {@code parvi} commands that run on it. Closing it ends them all. */
 @NullMarked
 final class Site implements AutoCloseable {
     private static final String STORE = "parvi.persistence.store";
@@ -38,11 +39,18 @@ final class Site implements AutoCloseable {
     Site(TestStore kind, Path folder) throws IOException {
         assumeTrue(kind.missing().isEmpty(), kind.missing());
         this.folder = Files.createDirectories(folder);
-        if (kind == TestStore.SQLITE) settings.put(STORE, "sqlite:" + file());
-        else {
-            var server = StoreServer.start(kind, folder, progress -> {});
-            closings.push(server::close);
-            settings.putAll(server.settings());
+        switch (kind) {
+            case SQLITE -> settings.put(STORE, "sqlite:" + file());
+            case CASSANDRA -> {
+                settings.put(STORE, TemporaryRing.shared().freshUrl());
+                EventStore.migrate(config());
+            }
+            // The feed of PostgreSQL waits for open transactions, also for those of another test's frozen node.
+            case POSTGRES -> {
+                var server = StoreServer.start(kind, folder, progress -> {});
+                closings.push(server::close);
+                settings.putAll(server.settings());
+            }
         }
     }
 
@@ -61,7 +69,11 @@ final class Site implements AutoCloseable {
     }
 
     EventStore open() {
-        return EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
+        return EventStore.open(config());
+    }
+
+    private Config config() {
+        return ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load());
     }
 
     TestCluster startNodes(int nodes) {
@@ -69,14 +81,19 @@ final class Site implements AutoCloseable {
     }
 
     TestCluster startNodes(int nodes, List<String> arguments) {
-        return owned(TestCluster.start(
-                folder,
-                nodes,
-                Stream.concat(options().stream(), arguments.stream()).toList()));
+        return owned(TestCluster.start(folder, nodes, withOptions(arguments)));
     }
 
     TestCluster startNodesInThisJvm(int nodes) {
-        return owned(TestCluster.startInOneJvm(folder, nodes, options()));
+        return startNodesInThisJvm(nodes, List.of());
+    }
+
+    TestCluster startNodesInThisJvm(int nodes, List<String> arguments) {
+        return owned(TestCluster.startInOneJvm(folder, nodes, withOptions(arguments)));
+    }
+
+    private List<String> withOptions(List<String> arguments) {
+        return Stream.concat(arguments.stream(), options().stream()).toList();
     }
 
     private TestCluster owned(TestCluster cluster) {
@@ -84,12 +101,16 @@ final class Site implements AutoCloseable {
         return cluster;
     }
 
-    /** Starts a {@code parvi} command on this store. */
+    /** Runs a {@code parvi} command on this store in this JVM. It must succeed. */
+    void execute(String... arguments) {
+        Release.execute(withOptions(List.of(arguments)).toArray(String[]::new));
+    }
+
+    /** Starts a {@code parvi} command on this store as a process. */
     Run parvi(String... arguments) throws IOException {
         var log = folder.resolve(++commands + "-" + arguments[0] + ".log");
-        var all = new ArrayList<>(List.of(arguments));
-        all.addAll(options());
-        var run = new Run(Release.current().start(log, all), log);
+
+        var run = new Run(Release.current().start(log, withOptions(List.of(arguments))), log);
         closings.push(run::kill);
         return run;
     }
@@ -111,7 +132,7 @@ final class Site implements AutoCloseable {
 
         /** Waits until a backup or a follower reports its first cut. */
         Run awaitCut() throws IOException {
-            Bank.eventually()
+            NodeApi.eventually()
                     .atMost(COMMAND_MAX)
                     .until(() -> !process.isAlive() || output().contains("has all commands until"));
             requireRunning();

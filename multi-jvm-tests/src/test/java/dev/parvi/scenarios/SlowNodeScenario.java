@@ -112,7 +112,7 @@ class SlowNodeScenario {
         cluster.apply(Fault.thaw(paused));
 
         assertThat(other(cluster, paused).logged()).doesNotContain("its entities move");
-        assertThat(new Bank(cluster.node(paused)).balance("a")).isZero();
+        assertThat(NodeApi.of(cluster.node(paused)).balance("a")).isZero();
     }
 
     /** Both pauses are within the first 30 seconds of the member, and much longer than the five seconds that a silent node has. */
@@ -151,7 +151,7 @@ class SlowNodeScenario {
 
     /** Deposits 1 into each of some accounts through a healthy node, and returns the sum of their balances. */
     private static long deposit(TestCluster cluster, String slow, int accounts) {
-        var bank = new Bank(other(cluster, slow));
+        var bank = NodeApi.of(other(cluster, slow));
         var sum = 0L;
         for (var n = 0; n < accounts; n++) {
             bank.deposit("a" + n, 1);
@@ -164,18 +164,7 @@ class SlowNodeScenario {
         return cluster.node(node.equals("A") ? "B" : "A");
     }
 
-    /** Each node reports its own address first, and that of the youngest member last. */
     private static String youngest(TestCluster cluster) {
-        return await().atMost(WITHIN)
-                .until(
-                        () -> TestCluster.names(3).stream()
-                                .filter(name -> isYoungest(ScatteredNodes.addresses(cluster.node(name))))
-                                .toList(),
-                        names -> names.size() == 1)
-                .get(0);
-    }
-
-    private static boolean isYoungest(List<String> addresses) {
-        return addresses.size() == 4 && addresses.get(0).equals(addresses.get(3));
+        return cluster.byAge().get(2);
     }
 }

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
  * {@code kill A B C; restart A B C}, and all clients return at once: every entity is requested before any is in memory.
  * Use {@code -Dparvi.scenario.storm=100000} for a hundred thousand entities.
  */
-@Tag("faults")
 class StormScenario {
     private static final int ENTITIES = Integer.getInteger("parvi.scenario.storm", 2_000);
     /** More entities than concurrent requests. */
@@ -43,12 +42,14 @@ class StormScenario {
     private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
     private final AtomicLong repeats = new AtomicLong();
 
+    @Tag("features")
     @Test
     @ClusterTest(inOneJvm = true)
     void some_entities_are_requested_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {
         killAndAsk(cluster, FEW);
     }
 
+    @Tag("nightly")
     @Test
     @ClusterTest(nodes = 3)
     void all_entities_are_requested_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {

@@ -28,23 +28,24 @@ class SwitchedCursorsIT {
                 var next = new Site(TestStore.SQLITE, folder.resolve("new"))) {
             var cursors = new HashMap<String, String>();
             try (var nodes = old.startNodesInThisJvm(1)) {
-                var bank = new Bank(nodes.node("A"));
+                var bank = NodeApi.of(nodes.node("A"));
                 for (var account : List.of("b", "a", "c")) bank.deposit(account, 1);
                 for (var path : PAGED) cursors.put(path, firstCursor(bank, path));
             }
-            next.parvi("follow", "--from", old.url(), "--once").awaitExit(0);
-            next.parvi("promote").awaitExit(0);
-            var bank = new Bank(next.startNodesInThisJvm(1).node("A"));
+            next.execute("follow", "--from", old.url(), "--once");
+            next.execute("promote");
+            var bank = NodeApi.of(next.startNodesInThisJvm(1).node("A"));
 
             for (var path : PAGED) {
                 var cursor = requireNonNull(cursors.get(path));
                 var released = cursor.substring(cursor.indexOf('~') + 1);
                 for (var foreign : List.of(cursor, released)) {
-                    var answer = bank.get(path + "&cursor=" + foreign);
+                    var answer = bank.answer(path + "&cursor=" + foreign);
                     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(400);
                     assertThat(answer.body()).contains("another store", "start again without a cursor");
                 }
-                assertThat(bank.get(path + "&cursor=" + firstCursor(bank, path)).statusCode())
+                assertThat(bank.answer(path + "&cursor=" + firstCursor(bank, path))
+                                .statusCode())
                         .isEqualTo(200);
             }
             var stream = TestNode.send(
@@ -59,9 +60,9 @@ class SwitchedCursorsIT {
         }
     }
 
-    private static String firstCursor(Bank bank, String path) throws IOException {
+    private static String firstCursor(NodeApi bank, String path) throws IOException {
         return new ObjectMapper()
-                .readTree(bank.get(path).body())
+                .readTree(bank.answer(path).body())
                 .required("next")
                 .asText();
     }

@@ -60,7 +60,7 @@ class SwitchoverScenario {
             var oldNodes = old.startNodes(2);
             customers.start(oldNodes.nodes());
             var follower = followWithKill(old, next, customers);
-            var newNodes = next.startNodes(1);
+            var newNodes = next.startNodesInThisJvm(1);
             customers.alsoUse(newNodes.nodes());
             var early = customers.receipts().get(0);
 
@@ -94,7 +94,7 @@ class SwitchoverScenario {
             var firstNew =
                     answeredBy(newNodes, receipts).min(Instant::compareTo).orElseThrow();
             assertThat(lastOld).as("the last acknowledgement of an old node").isBefore(firstNew);
-            Bank.eventually()
+            NodeApi.eventually()
                     .alias("the old nodes end")
                     .until(() -> oldNodes.nodes().stream().noneMatch(TestNode::isAlive));
             System.out.printf(
@@ -120,7 +120,7 @@ class SwitchoverScenario {
     /** A node that was frozen earlier could be removed by the other one, so that the seal would not be what stops it. */
     private static void awaitBegin(Site.Run promotion, Site next) {
         try (var store = next.open()) {
-            Bank.eventually()
+            NodeApi.eventually()
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> !promotion.process().isAlive()
                             || StoredRole.read(store).join().role().getKind() != StoreRole.Kind.FOLLOWING);

@@ -1,12 +1,11 @@
 package dev.parvi.scenarios;
 
-import static dev.parvi.scenarios.NodeApi.eventually;
-
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.scenarios.trades.Trade;
 import dev.parvi.scenarios.trades.TradeEntity;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.onejvm.OneJvm.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.jspecify.annotations.NullMarked;
@@ -26,32 +24,11 @@ final class TradeCluster implements AutoCloseable {
     private final Path folder;
     private final Site site;
     private final TradeProvider provider;
-    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
     enum Age {
         OLD,
         NEW
-    }
-
-    /** @param name starts with its age */
-    record Node(String name, Process process, String url, String managementUrl) {
-        Node awaitReady() {
-            eventually()
-                    .failFast(name + " has ended", () -> !process.isAlive())
-                    .until(() ->
-                            TestNode.send("GET", managementUrl + "/ready", "").statusCode() == 200);
-            return this;
-        }
-
-        void kill() {
-            // onExit watches the id, which another process may have got since this one has ended.
-            if (process.isAlive()) process.destroyForcibly().onExit().join();
-        }
-
-        void terminate() {
-            process.destroy();
-            eventually().until(() -> !process.isAlive());
-        }
     }
 
     TradeCluster(Path earlier, Path folder, Site site, TradeProvider provider) throws IOException {
@@ -81,35 +58,33 @@ final class TradeCluster implements AutoCloseable {
     }
 
     /** Does not wait until the node is ready. */
-    Node start(Age age) throws IOException {
+    TestNode start(Age age) {
         var name = age + "-" + nodes.size();
-        var port = TestNode.freePort();
-        var management = TestNode.freePort();
+
         var arguments = new ArrayList<>(List.of(
-                "run",
-                "--stop-with-parent",
                 "--data=" + folder.resolve("data"),
-                "--port=" + port,
-                "--management-port=" + management,
                 "--entities=" + folder.resolve("jars"),
                 "--set=trade.provider=" + provider.urlFor(name),
                 "--set=trade.bugs=" + folder));
         arguments.addAll(site.options());
         if (age == Age.OLD) arguments.add("--entities=" + earlier.resolve("samples"));
         var release = age == Age.OLD ? Release.installedIn(earlier) : Release.current();
-        var process = release.start(folder.resolve(name + ".log"), arguments);
-        var node = new Node(name, process, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management);
+        var node = new CommandNode(release, Ports.free(), folder.resolve(name + ".log"), arguments);
         nodes.add(node);
         return node;
     }
 
-    Node anyNode() {
-        var alive = nodes.stream().filter(node -> node.process.isAlive()).toList();
-        return alive.get(ThreadLocalRandom.current().nextInt(alive.size()));
+    /** Returns the name under which the provider knows the node. It starts with the node's age. */
+    static String nameOf(TestNode node) {
+        return String.valueOf(node.log().getFileName()).replace(".log", "");
+    }
+
+    NodeApi api() {
+        return new NodeApi(() -> NodeApi.anyOf(nodes));
     }
 
     @Override
     public void close() {
-        nodes.forEach(Node::kill);
+        nodes.forEach(TestNode::kill);
     }
 }

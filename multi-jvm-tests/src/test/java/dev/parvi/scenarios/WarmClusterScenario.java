@@ -70,7 +70,7 @@ class WarmClusterScenario {
         var second = cluster.node("B");
         try (var client = ParviClient.connect(
                 cluster.nodes().stream().map(TestNode::url).map(URI::create).toArray(URI[]::new))) {
-            Bank.eventually().untilAsserted(() -> {
+            NodeApi.eventually().untilAsserted(() -> {
                 // Shards may still move, and a request that is repeated counts twice.
                 var owned = IntStream.range(0, ACCOUNTS)
                         .filter(n -> owns(first, "a" + n))
@@ -78,17 +78,17 @@ class WarmClusterScenario {
                 var before = deposits(first);
                 var ofAll = before + deposits(second) + ACCOUNTS;
                 depositToAll(client);
-                Bank.eventually().until(() -> deposits(first) + deposits(second) >= ofAll);
+                NodeApi.eventually().until(() -> deposits(first) + deposits(second) >= ofAll);
                 assertThat(owned).isBetween(1L, ACCOUNTS - 1L);
                 assertThat(deposits(first)).isEqualTo(before + owned);
                 assertThat(deposits(first) + deposits(second)).isEqualTo(ofAll);
             });
 
-            var balance = new Bank(first).balance("a0");
+            var balance = NodeApi.of(first).balance("a0");
             cluster.apply(Fault.kill("B"));
             depositToAll(client);
             for (var n = 0; n < ACCOUNTS; n++)
-                assertThat(new Bank(first).balance("a" + n)).isEqualTo(balance + 1);
+                assertThat(NodeApi.of(first).balance("a" + n)).isEqualTo(balance + 1);
         }
     }
 

@@ -31,12 +31,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the sample on real nodes, kills them, and judges it at the provider. It prints the times, which depend on the machine. */
 @Tag("faults")
+@Execution(ExecutionMode.CONCURRENT)
 @Timeout(1_800)
 final class BillingScenario {
-    private static final int RENEWALS = 2_000;
+
     private static final int NEW_CARDS = 10;
     private static final int BACKLOG = 100_000;
 
@@ -53,61 +58,59 @@ final class BillingScenario {
     }
 
     @Test
-    void a_rush_on_sqlite() {
-        rush(TestCluster.start(folder, 3, List.of(provider.setting())), 45);
+    void a_rush_of_renewals_keeps_the_limit_and_charges_each_card_once() {
+        rush(nodesOn(TestStore.SQLITE), 800, 20);
     }
 
-    @Test
-    void a_rush_on_postgres() {
-        rush(nodesOn(TestStore.POSTGRES), 45);
-    }
-
-    @Test
-    void a_rush_on_cassandra() {
-        rush(nodesOn(TestStore.CASSANDRA), 120);
+    @Tag("nightly")
+    @ParameterizedTest
+    @EnumSource(TestStore.class)
+    void a_larger_rush_on_each_store(TestStore kind) {
+        rush(nodesOn(kind), 2_000, kind == TestStore.CASSANDRA ? 120 : 45);
     }
 
     private TestCluster nodesOn(TestStore kind) {
+        if (kind == TestStore.SQLITE) return TestCluster.start(folder, 3, List.of(provider.setting()));
         Assumptions.assumeTrue(kind.missing().isEmpty(), kind.missing());
         return TestCluster.start(
                 folder, 3, StoreServer.start(kind, folder, progress -> {}), List.of(provider.setting()), Set.of());
     }
 
-    private void rush(TestCluster cluster, int dueInSeconds) {
+    private void rush(TestCluster cluster, int renewals, int dueInSeconds) {
         try (cluster) {
             for (var n = 0; n < NEW_CARDS; n++) subscribe(cluster.url(), "bad" + n, Instant.now());
             eventually()
                     .until(() -> get(cluster.url() + "/_totals/subscription?customStatus.stage=DUNNING")
                             .contains("\"count\":" + NEW_CARDS));
             var due = Instant.now().plusSeconds(dueInSeconds);
-            inParallel(RENEWALS, n -> subscribe(cluster.url(), "c" + n, due));
+            inParallel(renewals, n -> subscribe(cluster.url(), "c" + n, due));
             var latencies = new ArrayList<Long>();
             for (var n = 0; n < NEW_CARDS; n++) {
-                awaitCharges(20 + n * 60);
-                latencies.add(replaceCard(cluster.url(), "bad" + n));
+                awaitCharges(20 + n * renewals * 3 / 100);
+                latencies.add(replaceCard(cluster.url(), "bad" + n, renewals));
             }
-            awaitCharges(RENEWALS / 3);
+            awaitCharges(renewals / 3);
             var killedAt = System.currentTimeMillis();
             // The oldest node has the permits.
             cluster.apply(Fault.kill(cluster.byAge().get(0)));
             var month = due.toString().substring(0, 7);
-            awaitCharges(RENEWALS);
+            awaitCharges(renewals);
             eventually()
                     .until(() -> get(cluster.url() + "/_totals/invoice?month.to=" + month)
-                            .contains("\"count\":" + (RENEWALS + NEW_CARDS)));
-            judge(due.toEpochMilli(), killedAt, latencies);
+                            .contains("\"count\":" + (renewals + NEW_CARDS)));
+            judge(renewals, due.toEpochMilli(), killedAt, latencies);
         }
     }
 
-    private long replaceCard(String url, String id) {
+    private long replaceCard(String url, String id, int renewals) {
         var sentAt = System.currentTimeMillis();
         post(url + "/subscription/" + id + "/replace-card", "{\"token\":\"new-" + id + "\"}");
         var charge = eventually().until(() -> provider.calls("charge", "new-" + id), calls -> !calls.isEmpty());
-        assertThat(provider.calls("charge")).as("the charges before a new card").hasSizeLessThan(RENEWALS / 2);
+        assertThat(provider.calls("charge")).as("the charges before a new card").hasSizeLessThan(renewals / 2);
         return charge.get(0).millis() - sentAt;
     }
 
-    private void judge(long dueAt, long killedAt, List<Long> latencies) {
+    private void judge(int renewals, long dueAt, long killedAt, List<Long> latencies) {
         var charges = provider.calls("charge");
         var keys = charges.stream()
                 .collect(Collectors.groupingBy(
@@ -128,7 +131,7 @@ final class BillingScenario {
                 charges.size() - keys.size(),
                 latencies);
         assertThat(keys)
-                .hasSize(RENEWALS + 2 * NEW_CARDS)
+                .hasSize(renewals + 2 * NEW_CARDS)
                 .allSatisfy((card, its) -> assertThat(its).hasSize(1));
         for (var calls : List.of(before, after)) {
             assertThat(calls).allMatch(call -> call.running() <= 5);
@@ -155,14 +158,25 @@ final class BillingScenario {
     }
 
     @Test
-    void steps_of_three_minutes_run_once_while_a_node_joins_and_continue_from_their_progress_after_a_kill() {
+    void long_steps_run_once_while_a_node_joins_and_continue_from_their_progress_after_a_kill() {
+        export(72);
+    }
+
+    @Tag("nightly")
+    @Test
+    void steps_may_take_three_minutes() {
+        export(180);
+    }
+
+    private void export(int pages) {
+        provider.endExportsAfter(pages);
         var months = IntStream.range(0, 16).mapToObj(n -> "m" + n).toList();
         try (var cluster = TestCluster.start(folder, 3, List.of(provider.setting()))) {
             cluster.apply(Fault.terminate("C"));
             months.forEach(month -> post(cluster.url() + "/export/" + month + "/run", "{}"));
             awaitPage(months, 5);
             cluster.apply(Fault.restart("C"));
-            awaitPage(months, 60);
+            awaitPage(months, pages / 3);
             assertThat(provider.calls("export")).map(ProviderServer.Call::path).doesNotHaveDuplicates();
             assertThat(get(cluster.url() + "/export/m0")).containsPattern("attempt 1 runs.* at ..\\d+");
             for (var node : List.of("A", "B")) {
@@ -171,14 +185,14 @@ final class BillingScenario {
             }
             for (var month : months) {
                 eventually().until(() -> get(cluster.url() + "/export/" + month).contains("COMPLETED"));
-                assertThat(provider.calls("export", month, "30")).hasSize(1);
+                assertThat(provider.calls("export", month, "" + pages / 6)).hasSize(1);
                 assertThat(provider.calls("export", month).stream()
                                 .map(ProviderServer.Call::key)
                                 .distinct())
-                        .hasSize(ProviderServer.PAGES);
+                        .hasSize(pages);
             }
-            System.out.println(provider.calls("export").size() - months.size() * ProviderServer.PAGES + " pages of "
-                    + months.size() + " exports were repeated");
+            System.out.println(provider.calls("export").size() - months.size() * pages + " pages of " + months.size()
+                    + " exports were repeated");
         }
     }
 
@@ -188,6 +202,7 @@ final class BillingScenario {
                         .allMatch(month -> provider.calls("export", month).size() >= page));
     }
 
+    @Tag("nightly")
     @Test
     void a_hundred_thousand_steps_wait_in_512_megabytes_and_again_after_a_kill() {
         var arguments = List.of(provider.setting(), "--set=parvi.limits=[{name=provider, paused=on}]");

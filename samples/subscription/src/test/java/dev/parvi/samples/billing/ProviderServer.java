@@ -21,13 +21,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A provider on loopback that notes each request. It declines cards that begin with "bad", and answers 400 to "invalid". A page of an export takes a second. */
 final class ProviderServer implements AutoCloseable {
-    static final int PAGES = 180;
+
     private static final long CHARGE_MILLIS = 150;
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger charging = new AtomicInteger();
+    private volatile int pages = 180;
 
     /** @param running the number of charges under way, with this one */
     record Call(long millis, String key, List<String> path, int running) {}
@@ -42,6 +43,10 @@ final class ProviderServer implements AutoCloseable {
 
     public static void main(String[] arguments) throws IOException {
         System.out.println(new ProviderServer(Integer.parseInt(arguments[0])).setting());
+    }
+
+    void endExportsAfter(int pages) {
+        this.pages = pages;
     }
 
     String setting() {
@@ -73,7 +78,7 @@ final class ProviderServer implements AutoCloseable {
                 .completeOnTimeout("", page > 0 ? 1_000 : CHARGE_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
         charging.addAndGet(-charges);
-        var body = page == PAGES
+        var body = page == pages
                 ? "end"
                 : page > 0 ? Integer.toString(page + 1) : path.get(1).startsWith("bad") ? "declined" : "paid";
         try (exchange) {

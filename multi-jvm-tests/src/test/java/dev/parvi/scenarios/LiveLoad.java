@@ -3,43 +3,39 @@ package dev.parvi.scenarios;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import dev.parvi.client.ClientOptions;
 import dev.parvi.client.ParviClient;
 import dev.parvi.scenarios.pockets.Amount;
-import dev.parvi.scenarios.pockets.Pockets;
 import dev.parvi.scenarios.pockets.Total;
 import dev.parvi.testkit.TestNode;
-import dev.parvi.testkit.cluster.TestStore;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Compares totals and the last pushed values with a model, after random commands during which the other node is killed. */
+/** Compares totals and the last pushed values with a model, after each round of random commands. One stream must outlast the faults of other nodes. */
 @NullMarked
-@Tag("faults")
-class LiveScenario {
+final class LiveLoad extends FeatureLoad {
+    private static final int COMMANDS_OF_ROUND = 30;
     private static final int PROFILES = 20;
     private static final List<String> NOTES = List.of("a", "b", "c");
     private static final String LIST = "/profile?note=a&orderBy=total";
@@ -48,61 +44,55 @@ class LiveScenario {
             Pattern.compile("data: \\{\"watch\":\"([^\"]*)\",(?:\"revision\":\"(\\d+)\",)?\"\\w+\":(.*)}");
     private static final Pattern ID = Pattern.compile("\"id\":\"(\\w+)\"");
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder = Path.of("");
-
     private final Map<String, Total> model = new TreeMap<>();
     private final Map<String, String> pushed = new ConcurrentHashMap<>();
     private final Map<String, List<Long>> revisions = new ConcurrentHashMap<>();
 
-    @Test
-    void on_sqlite() throws Exception {
-        run(TestStore.SQLITE);
+    private final Random random = new Random(50);
+    private final AtomicInteger roundsBegun = new AtomicInteger();
+    private final NodeApi api;
+    private final ParviClient client;
+    private final Stream<String> lines;
+    private final CompletableFuture<Void> reading;
+    private volatile int roundsPassed;
+
+    /** @param node must run until the end */
+    LiveLoad(TestNode node) throws Exception {
+        api = NodeApi.of(node);
+        client = ParviClient.connect(ClientOptions.of(URI.create(node.url())).withTimeout(WAIT_MAX));
+        lines = open(node.url());
+        reading = CompletableFuture.runAsync(() -> lines.forEach(this::onLine), task -> new Thread(task).start());
+        repeat(Duration.ZERO, this::round);
     }
 
-    @Test
-    void on_postgres() throws Exception {
-        run(TestStore.POSTGRES);
+    private void round() {
+        var round = roundsBegun.incrementAndGet();
+        for (var n = 0; n < COMMANDS_OF_ROUND; n++)
+            add("p" + random.nextInt(PROFILES), 1 + random.nextInt(99), NOTES.get(random.nextInt(NOTES.size())));
+        NodeApi.eventually().untilAsserted(this::requirePushed);
+        assertThat(api.answer(TOTALS).body()).isEqualTo(totals());
+        roundsPassed = round;
     }
 
-    @Test
-    void on_cassandra() throws Exception {
-        run(TestStore.CASSANDRA);
+    @Override
+    Callable<Boolean> nextGoal() {
+        var begun = roundsBegun.get();
+        return () -> roundsPassed > begun;
     }
 
-    private void run(TestStore kind) throws Exception {
-        try (var site = new Site(kind, folder)) {
-            var cluster = site.startNodes(3, Pockets.arguments(folder));
-            var url = cluster.node("B").url();
-            // Cold nodes can take longer than the client's timeout to start a shard.
-            for (var n = 0; n < PROFILES; n++) cluster.node("B").awaitAnswer("GET", url + "/profile/p" + n, "");
-            try (var client = ParviClient.connect(URI.create(url));
-                    var lines = open(url)) {
-                var reading =
-                        CompletableFuture.runAsync(() -> lines.forEach(this::onLine), task -> new Thread(task).start());
-                var random = new Random(50);
-                for (var round = 0; round < 3; round++) {
-                    for (var n = 0; n < 60; n++) {
-                        if (round == 1 && n == 30) cluster.process("C").kill();
-                        add(
-                                client,
-                                "p" + random.nextInt(PROFILES),
-                                1 + random.nextInt(99),
-                                NOTES.get(random.nextInt(NOTES.size())));
-                    }
-                    await().atMost(WAIT_MAX).untilAsserted(this::requirePushed);
-                    var once = await().atMost(WAIT_MAX)
-                            .until(
-                                    () -> TestNode.send("GET", url + TOTALS, ""),
-                                    response -> response.statusCode() != 503);
-                    assertThat(once.body()).isEqualTo(totals());
-                }
-                assertThat(reading).isNotDone();
-                assertThat(revisions.values())
-                        .isNotEmpty()
-                        .allSatisfy(seen -> assertThat(seen).isSorted());
-            }
-        }
+    @Override
+    void check() {
+        assertThat(reading).isNotDone();
+        assertThat(revisions.values())
+                .isNotEmpty()
+                .allSatisfy(seen -> assertThat(seen).isSorted());
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        lines.close();
+        client.close();
     }
 
     private static Stream<String> open(String url) throws Exception {
@@ -128,7 +118,7 @@ class LiveScenario {
                     .add(Long.valueOf(frame.group(2)));
     }
 
-    private void add(ParviClient client, String id, int amount, String note) {
+    private void add(String id, int amount, String note) {
         client.command(
                         "profile",
                         id,
