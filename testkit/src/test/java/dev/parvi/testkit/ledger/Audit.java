@@ -28,7 +28,6 @@ final class Audit {
 
     private final Provider provider;
     private final Supplier<Set<String>> lostKeys;
-    private final Set<String> withBugs;
     private final Map<String, ProcessState> states;
     private final Map<String, Note> jars;
     private final List<EndedRun> runs = new ArrayList<>();
@@ -58,8 +57,7 @@ final class Audit {
     }
 
     /** @param lostKeys the steps that {@code parvi lost} lists */
-    Audit(Simulation.World world, Provider provider, Supplier<Set<String>> lostKeys, Set<String> withBugs) {
-        this.withBugs = withBugs;
+    Audit(Simulation.World world, Provider provider, Supplier<Set<String>> lostKeys) {
         this.provider = provider;
         this.lostKeys = lostKeys;
         this.states = world.states(ErrandEntity.TYPE);
@@ -69,14 +67,14 @@ final class Audit {
 
     private void read(String id, List<ProcessEvent> events) {
         var state = ProcessState.getDefaultInstance();
-        var history = new RunHistory(id, cases, withBugs.contains(id));
+        var history = new RunHistory(id, cases);
         for (var event : events) {
             if (event.getContinued().hasRun()) {
                 require(
                         !state.getCancelRequested(),
                         id + " leaves the effects of the run during which it was cancelled");
                 addRun(id, history, state, false);
-                history = new RunHistory(id, cases, withBugs.contains(id));
+                history = new RunHistory(id, cases);
             }
             if (event.hasEnded()) addRun(id, history, state, event.getEnded().getStatus() != Status.COMPLETED);
             var next = ProcessEvents.apply(state, event);
@@ -214,8 +212,10 @@ final class Audit {
         if (entry.isChild() && entry.belief() == Belief.CANCELLED)
             require(stateOf(item).getUnsettledTotal() == 0, subject + " has unsettled effects");
         if (listed == null) return;
+        // Parvi cannot know that the function has kept a step because the provider has denied it.
+        var isKept = duty == Duty.STANDS || entry.belief() == Belief.DENIED && !entry.hasUndo();
         require(
-                duty == Duty.REPORTED || duty == Duty.STANDS && run.history.mayHaveStoppedEarly(),
+                duty == Duty.REPORTED || isKept && run.history.mayHaveStoppedEarly(),
                 subject + " is listed, but must be settled");
         require(entry.isChild() ? hasHappened : mayHaveEffect(listed.getKey()), subject + " is listed without reason");
         require(

@@ -20,7 +20,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -133,9 +132,6 @@ public final class Market {
         private final int cancelPercent;
         private Supplier<Set<String>> lostKeys = Set::of;
 
-        /** The processes whose function has thrown the bug of a release. */
-        private final Set<String> withBugs = new HashSet<>();
-
         /** Null until the generated process is started. */
         private @Nullable ErrandClient errands;
 
@@ -150,14 +146,14 @@ public final class Market {
         }
 
         Note run(Note request, ProcessContext process) {
-            if (sales != null) return sales.run(request, process);
-            var release = operations == null ? Release.ONLY : operations.releaseOfReplay();
-            try {
-                return new GeneratedRun(request, recording(process), provider, release).run();
-            } catch (Release.Bug bug) {
-                withBugs.add(process.id());
-                throw bug;
-            }
+            return sales != null
+                    ? sales.run(request, process)
+                    : new GeneratedRun(
+                                    request,
+                                    recording(process),
+                                    provider,
+                                    operations == null ? Release.ONLY : operations.releaseOfReplay())
+                            .run();
         }
 
         void setUp(EntityClient client) {
@@ -190,7 +186,7 @@ public final class Market {
 
         void check(Simulation.World world) {
             if (sales != null) sales.check(world);
-            else cases.addAll(new Audit(world, provider, lostKeys, withBugs).check());
+            else cases.addAll(new Audit(world, provider, lostKeys).check());
         }
     }
 }

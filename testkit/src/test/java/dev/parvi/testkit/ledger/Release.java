@@ -39,16 +39,7 @@ final class Release {
     }
 
     void failIf(Edit bug, String place) {
-        if (has(bug, place)) throw new Bug(place);
-    }
-
-    /** The exception of an edit. */
-    static final class Bug extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
-        Bug(String place) {
-            super("a bug at " + place);
-        }
+        if (has(bug, place)) throw new IllegalStateException("a bug at " + place);
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.Set;
 final class RunHistory {
     private final String id;
     private final Set<String> cases;
-    private final boolean hasMetBug;
     private final Set<String> promised = new HashSet<>();
     private final Set<String> taken = new HashSet<>();
     private boolean hasStaleBooks;
@@ -21,8 +20,7 @@ final class RunHistory {
     private boolean mayHaveStoppedEarly;
     private boolean isOverridden;
 
-    RunHistory(String id, Set<String> cases, boolean hasMetBug) {
-        this.hasMetBug = hasMetBug;
+    RunHistory(String id, Set<String> cases) {
         this.id = id;
         this.cases = cases;
     }
@@ -34,7 +32,10 @@ final class RunHistory {
     /** Throws if the function begins an effect although it was cancelled while it was held or waited. */
     void add(ProcessState before, ProcessState after) {
         if (before.getCancelRequested() && before.hasHold() && !isStopped) cases.add("cancelled while held");
-        mayHaveStoppedEarly |= after.hasCancelledInTurn() || hasMetBug && after.getCancelRequested();
+        mayHaveStoppedEarly |= after.hasCancelledInTurn()
+                || after.getCancelRequested()
+                        && after.getCallsList().stream()
+                                .anyMatch(call -> call.getName().equals("parvi: stop"));
         isStopped |= before.getCancelRequested() && (before.hasHold() || before.hasWait());
         var added = after.getCallsList().stream()
                 .skip(before.getCallsCount())
@@ -66,7 +67,7 @@ final class RunHistory {
         return promised.contains(item);
     }
 
-    /** Returns whether a cancellation may have ended the function between two effects: during a hold, or at a bug. */
+    /** Returns whether a cancellation may have ended the function between two effects: during a hold, or in place of one. */
     boolean mayHaveStoppedEarly() {
         return mayHaveStoppedEarly;
     }
