@@ -7,14 +7,13 @@ import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,8 +28,12 @@ final class DeletionLoad extends FeatureLoad {
     /** Clients choose among this many viewers. The range moves on with the deletions, so that each fault meets some. */
     private static final int VIEWERS = 24;
 
-    private static final int WATCHED_BETWEEN_FAULTS = 40;
-    private static final int DELETED_BETWEEN_FAULTS = 4;
+    private static final int WATCHED_BETWEEN_FAULTS = 30;
+    private static final int DELETED_BETWEEN_FAULTS = 3;
+
+    /** The latest deletions are checked after each fault, and all at the end. */
+    private static final int CHECKED_AFTER_FAULT = 4;
+
     private static final int OK = 200;
     private static final int DELETED = 204;
     private static final int UNKNOWN = 404;
@@ -41,14 +44,13 @@ final class DeletionLoad extends FeatureLoad {
     private final NodeApi api;
     private final Deletions deletions = new Deletions();
     private final AtomicInteger attempts = new AtomicInteger();
-    private final Set<String> checked = new HashSet<>();
 
     DeletionLoad(TestCluster cluster, EventStore store) {
         this.cluster = cluster;
         this.store = store;
         this.api = NodeApi.of(cluster);
         for (var n = 0; n < WATCHERS; n++) repeat(Duration.ofMillis(250), this::watch);
-        for (var n = 0; n < DELETERS; n++) repeat(Duration.ofMillis(400), this::delete);
+        for (var n = 0; n < DELETERS; n++) repeat(Duration.ofMillis(700), this::delete);
     }
 
     private int anyViewer() {
@@ -93,10 +95,10 @@ final class DeletionLoad extends FeatureLoad {
     Callable<Boolean> nextGoal() {
         var watched = deletions.size() + WATCHED_BETWEEN_FAULTS;
         var deleted = deletions.deleted().size() + DELETED_BETWEEN_FAULTS;
-        var sinceLastFault = new HashMap<>(deletions.deleted());
-        sinceLastFault.keySet().removeAll(checked);
-        checked.addAll(sinceLastFault.keySet());
-        requireDeleted(sinceLastFault);
+        requireDeleted(deletions.deleted().entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> -each.getValue().acknowledgedNanos()))
+                .limit(CHECKED_AFTER_FAULT)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         return () -> deletions.size() >= watched && deletions.deleted().size() >= deleted;
     }
 

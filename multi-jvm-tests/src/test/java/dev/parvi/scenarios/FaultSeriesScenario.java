@@ -20,10 +20,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * cluster.
  */
 @NullMarked
-@Order(1)
+@Isolated("The load uses all processors, so nodes of other tests could not start.")
 @Tag("faults")
 class FaultSeriesScenario {
     /** Too short for a removal. */

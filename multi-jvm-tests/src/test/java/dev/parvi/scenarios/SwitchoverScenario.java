@@ -60,7 +60,7 @@ class SwitchoverScenario {
             var oldNodes = old.startNodes(2);
             customers.start(oldNodes.nodes());
             var follower = followWithKill(old, next, customers);
-            var newNodes = next.startNodesInThisJvm(1);
+            var newNodes = next.startNodes(1);
             customers.alsoUse(newNodes.nodes());
             var early = customers.receipts().get(0);
 
