@@ -145,7 +145,10 @@
     <plugin.surefire>3.5.4</plugin.surefire>
 
     <!-- Child JVMs of the tests inherit what each JDK needs; see the profile at the end. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m</test.jvm.args>
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx${test.heap} -XX:ReservedCodeCacheSize=256m</test.jvm.args>
+    <test.heap>512m</test.heap>
+    <!-- The folder for the class archive of a module with many nodes. An archive takes as long as it saves in ten starts, so the quick tests have none. -->
+    <test.archive/>
     <jdk.args/>
     <!-- The folders of a failed test remain, because they contain the logs of its nodes. -->
     <junit.args>-Djunit.jupiter.tempdir.cleanup.mode.default=ON_SUCCESS</junit.args>
@@ -419,9 +422,6 @@
             <argLine>${test.jvm.args} ${jdk.args} ${junit.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${integration.tests}</groups>
-            <systemPropertyVariables>
-              <parvi.testkit.archive>${project.build.directory}</parvi.testkit.archive>
-            </systemPropertyVariables>
             <includes>
               <include>**/*IT.java</include>
               <include>**/*Scenario.java</include>
@@ -685,6 +685,7 @@
       <properties>
         <unit.tests.skip>true</unit.tests.skip>
         <integration.tests>${stage} &amp; !nightly</integration.tests>
+        <test.archive>${project.build.directory}</test.archive>
         <servers.phase>pre-integration-test</servers.phase>
       </properties>
     </profile>
@@ -696,6 +697,7 @@
       <properties>
         <unit.tests.skip>${skipTests}</unit.tests.skip>
         <integration.tests>${quick.tests}</integration.tests>
+        <test.archive/>
         <servers.phase>none</servers.phase>
       </properties>
     </profile>
@@ -708,7 +710,6 @@
         <unit.tests>unit &amp; !${later.stages}</unit.tests>
         <unit.tests.skip>${skipTests}</unit.tests.skip>
         <skipITs>true</skipITs>
-        <servers.phase>none</servers.phase>
       </properties>
     </profile>
     <profile>

@@ -12,6 +12,11 @@
   <name>Parvi: multi-jvm-tests</name>
   <description>Failure scenarios with many JVMs, measured evidence, fuzzing.</description>
 
+  <properties>
+    <!-- The nodes of several tests run in their JVM at once. -->
+    <test.heap>1500m</test.heap>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>
@@ -36,6 +41,9 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <systemPropertyVariables>
+            <parvi.testkit.archive>${test.archive}</parvi.testkit.archive>
+          </systemPropertyVariables>
           <environmentVariables>
             <!-- Otherwise a busy machine causes healthy but slow nodes to be removed from their cluster. -->
             <PARVI_NODE_OVERLAY>test</PARVI_NODE_OVERLAY>

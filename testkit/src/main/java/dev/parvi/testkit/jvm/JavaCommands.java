@@ -25,7 +25,7 @@ public final class JavaCommands {
     private static final List<String> WITHOUT_ARCHIVE = List.of("-cp", CLASS_PATH);
 
     /** With fewer starts, creating the archive takes longer than it saves. */
-    private static final int STARTS_WITHOUT = 4;
+    private static final int STARTS_WITHOUT = 10;
 
     private static final AtomicInteger STARTS = new AtomicInteger();
 
