@@ -122,7 +122,10 @@ final class Audit {
                                 && effect.getWhat()
                                         .matches("the call Add of jar/[ab]|a fan-out to jar|the step \"inquire\""));
             if (run.history.mayHaveStoppedEarly())
-                jars.keySet().stream().filter(this::stands).map(this::keyOf).forEach(others::remove);
+                jars.keySet().stream()
+                        .filter(item -> stands(item) || run.history.mayListRefunded())
+                        .map(this::keyOf)
+                        .forEach(others::remove);
             for (var entry : run.books)
                 if (jars.containsKey(entry.item()))
                     require(
@@ -215,7 +218,7 @@ final class Audit {
         // Parvi cannot know that the function has kept a step because the provider has denied it.
         var isKept = duty == Duty.STANDS || entry.belief() == Belief.DENIED && !entry.hasUndo();
         require(
-                duty == Duty.REPORTED || isKept && run.history.mayHaveStoppedEarly(),
+                duty == Duty.REPORTED || isKept && run.history.mayHaveStoppedEarly() || run.history.mayListRefunded(),
                 subject + " is listed, but must be settled");
         require(entry.isChild() ? hasHappened : mayHaveEffect(listed.getKey()), subject + " is listed without reason");
         require(

@@ -19,6 +19,7 @@ final class RunHistory {
     private boolean isStopped;
     private boolean mayHaveStoppedEarly;
     private boolean isOverridden;
+    private boolean hasLaterCompensation;
 
     RunHistory(String id, Set<String> cases) {
         this.id = id;
@@ -32,6 +33,8 @@ final class RunHistory {
     /** Throws if the function begins an effect although it was cancelled while it was held or waited. */
     void add(ProcessState before, ProcessState after) {
         if (before.getCancelRequested() && before.hasHold() && !isStopped) cases.add("cancelled while held");
+        hasLaterCompensation |=
+                after.getCallsList().stream().anyMatch(call -> call.getName().equals("check"));
         mayHaveStoppedEarly |= after.hasCancelledInTurn()
                 || after.getCancelRequested()
                         && after.getCallsList().stream()
@@ -70,6 +73,11 @@ final class RunHistory {
     /** Returns whether a cancellation may have ended the function between two effects: during a hold, or in place of one. */
     boolean mayHaveStoppedEarly() {
         return mayHaveStoppedEarly;
+    }
+
+    /** A compensation is known only by its position, so an effect that it follows after another step is listed although it is refunded. */
+    boolean mayListRefunded() {
+        return mayHaveStoppedEarly && hasLaterCompensation;
     }
 
     /** An abandoned function that lacks calls stores no books. Returns whether it may have taken the item, which no release would refund. */
