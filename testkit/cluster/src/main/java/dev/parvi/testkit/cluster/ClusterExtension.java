@@ -3,8 +3,8 @@ package dev.parvi.testkit.cluster;
 import static org.junit.jupiter.api.extension.ConditionEvaluationResult.disabled;
 import static org.junit.jupiter.api.extension.ConditionEvaluationResult.enabled;
 
-import dev.parvi.servers.cassandra.TemporaryRing;
 import dev.parvi.servers.postgres.PostgresServer;
+import dev.parvi.testkit.rings.TemporaryRing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

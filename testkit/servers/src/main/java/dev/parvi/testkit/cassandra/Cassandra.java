@@ -2,7 +2,7 @@ package dev.parvi.testkit.cassandra;
 
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
-import dev.parvi.servers.cassandra.TemporaryRing;
+import dev.parvi.testkit.rings.TemporaryRing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;

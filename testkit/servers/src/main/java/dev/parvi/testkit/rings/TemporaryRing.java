@@ -1,4 +1,4 @@
-package dev.parvi.servers.cassandra;
+package dev.parvi.testkit.rings;
 
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
