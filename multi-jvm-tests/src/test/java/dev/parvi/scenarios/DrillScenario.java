@@ -25,7 +25,8 @@ class DrillScenario {
     @Test
     @Tag("faults")
     void a_drill_runs_processes_and_writes_its_report() throws Exception {
-        var drill = drill("--seed=1", "--seconds=19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
+        var drill = drill(
+                "--seed", "1", "--seconds", "19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
 
         assertThat(drill.exit).as(drill.output).isZero();
         assertThat(drill.output).containsPattern("processes that have ended: [1-9]");

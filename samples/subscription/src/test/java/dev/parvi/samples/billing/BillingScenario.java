@@ -168,24 +168,31 @@ final class BillingScenario {
         export(180);
     }
 
-    private void export(int pages) {
-        provider.endExportsAfter(pages);
+    private void export(int pagesMin) {
+        // The exports must outlast the starts of nodes on any machine.
+        provider.endExportsAfter(Integer.MAX_VALUE);
         var months = IntStream.range(0, 16).mapToObj(n -> "m" + n).toList();
         try (var cluster = TestCluster.start(folder, 3, List.of(provider.setting()))) {
             cluster.apply(Fault.terminate("C"));
             months.forEach(month -> post(cluster.url() + "/export/" + month + "/run", "{}"));
             awaitPage(months, 5);
             cluster.apply(Fault.restart("C"));
-            awaitPage(months, pages / 3);
+            awaitPage(months, pagesMin / 3);
             assertThat(provider.calls("export")).map(ProviderServer.Call::path).doesNotHaveDuplicates();
             assertThat(get(cluster.url() + "/export/m0")).containsPattern("attempt 1 runs.* at ..\\d+");
             for (var node : List.of("A", "B")) {
                 cluster.apply(Fault.kill(node));
                 cluster.apply(Fault.restart(node));
             }
+            var reached = provider.calls("export").stream()
+                    .mapToInt(call -> Integer.parseInt(call.path().get(2)))
+                    .max()
+                    .orElseThrow();
+            var pages = Math.max(pagesMin, reached + 10);
+            provider.endExportsAfter(pages);
             for (var month : months) {
                 eventually().until(() -> get(cluster.url() + "/export/" + month).contains("COMPLETED"));
-                assertThat(provider.calls("export", month, "" + pages / 6)).hasSize(1);
+                assertThat(provider.calls("export", month, "" + pagesMin / 6)).hasSize(1);
                 assertThat(provider.calls("export", month).stream()
                                 .map(ProviderServer.Call::key)
                                 .distinct())
