@@ -102,7 +102,7 @@ public final class ConsumerMetrics {
     }
 
     public static void hideAge(String type) {
-        AGE.withTag("type", type).remove();
+        AGE.withTag("type", type).update(0).remove();
     }
 
     /** @param slices the part of the change feed that the worker has, such as {@code 0-3} */
@@ -125,8 +125,8 @@ public final class ConsumerMetrics {
         LAG.withTag("consumer", consumer).update(Math.max(0, millis));
     }
 
-    /** Removes the lag from this node's metrics, because another node reports it. */
+    /** Removes the lag, because another node reports it. The page for Prometheus keeps the last value, so that is 0. */
     public static void hideLag(String consumer) {
-        LAG.withTag("consumer", consumer).remove();
+        LAG.withTag("consumer", consumer).update(0).remove();
     }
 }

@@ -24,6 +24,7 @@ public final class ConsumerLag {
     private final ConsumerAdmin consumers;
     private final ProcessAdmin processes;
     private String markWithoutLag = "";
+    private boolean hasReported;
 
     private ConsumerLag(Cluster cluster, ConsumerAdmin consumers, ProcessAdmin processes) {
         this.processes = processes;
@@ -39,19 +40,28 @@ public final class ConsumerLag {
     }
 
     private void update(LongSupplier clockMillis) {
-        var isOldest = Seniority.choosesSelf(cluster);
-        var mark = isOldest ? consumers.changeMark() : "";
+        if (Seniority.choosesSelf(cluster)) report(clockMillis);
+        else if (hasReported) hide();
+    }
+
+    private void report(LongSupplier clockMillis) {
+        hasReported = true;
+        var mark = consumers.changeMark();
         var isKnown = !mark.isEmpty() && mark.equals(markWithoutLag);
         var hasLag = false;
-        for (var name : consumers.names()) {
-            if (!isOldest) ConsumerMetrics.hideLag(name);
-            else if (!Purger.isName(name) && !isKnown)
+        for (var name : consumers.names())
+            if (!Purger.isName(name) && !isKnown)
                 hasLag |= show(consumers.view(name).orElseThrow(), clockMillis.getAsLong());
-        }
         markWithoutLag = hasLag ? "" : mark;
-        for (var type : processes.types())
-            if (isOldest) showAge(type, clockMillis);
-            else ConsumerMetrics.hideAge(type);
+        for (var type : processes.types()) showAge(type, clockMillis);
+    }
+
+    /** A hidden gauge shows 0. So a node that has measured nothing hides nothing: it would deny a lag while it joins. */
+    private void hide() {
+        hasReported = false;
+        markWithoutLag = "";
+        consumers.names().stream().filter(name -> !Purger.isName(name)).forEach(ConsumerMetrics::hideLag);
+        processes.types().forEach(ConsumerMetrics::hideAge);
     }
 
     /** The last value remains while the index is built, or the process does not answer. */
