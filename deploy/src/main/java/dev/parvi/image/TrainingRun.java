@@ -27,8 +27,8 @@ record TrainingRun(RootFolder root) {
                 "--set=parvi.node.warm-up=15s");
         try {
             if (trained.waitFor() != 0 || !Files.exists(root.folder().resolve(RootFolder.CACHE)))
-                throw new ImageFailure("The training run created no cache: "
-                        + Files.readAllLines(log).stream().reduce("", (before, line) -> line));
+                throw new ImageFailure(
+                        "The training run has failed with exit code " + trained.exitValue() + ". See " + log);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new ImageFailure("The training run was interrupted.");
@@ -49,6 +49,8 @@ record TrainingRun(RootFolder root) {
                 "run",
                 "--port=0",
                 "--management-port=0",
+                // The trained node is slow, and must not be removed on a busy machine.
+                "--set=parvi.node.failure.acceptable-pause=2m",
                 "--data=" + log.resolveSibling("data"),
                 "--entities=" + root.folder().resolve(RootFolder.SAMPLES)));
         command.addAll(List.of(arguments));
