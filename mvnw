@@ -37,7 +37,7 @@ status=0
 "$home/bin/mvn" "$@" || status=$?
 written() { { find . -path "*/target/*-reports/$1" -newer "$started" 2>/dev/null || true; } | sort; }
 reports=$(written 'TEST-*.xml')
-named_test=' -D(it\.)?test=[^ ]*'
+named_test=' -D(test|it\.test|stage)=[^ ]*'
 if [ -n "$reports" ]; then
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 .mvn/TestSummary.java "$@" <<<"$reports" | tee "${TEST_SUMMARY:-/dev/null}" || true
   if [ $status -ne 0 ]; then

@@ -495,6 +495,31 @@
         </configuration>
       </plugin>
       <plugin>
+        <!-- Failsafe writes no summary for a module in which no test is chosen, and would judge by that of an earlier run. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>earlier-verdicts</id>
+            <inherited>false</inherited>
+            <phase>pre-integration-test</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <skip>false</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.basedir}</directory>
+                  <includes>
+                    <include>*/target/failsafe-reports/failsafe-summary.xml</include>
+                    <include>*/*/target/failsafe-reports/failsafe-summary.xml</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>

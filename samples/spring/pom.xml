@@ -106,6 +106,16 @@
       </activation>
       <properties>
         <integration.tests>${stage}</integration.tests>
+        <test>NONE</test>
+      </properties>
+    </profile>
+    <profile>
+      <id>stage-quick-by-name</id>
+      <activation>
+        <property><name>stage</name><value>quick</value></property>
+      </activation>
+      <properties>
+        <test/>
       </properties>
     </profile>
     <profile>

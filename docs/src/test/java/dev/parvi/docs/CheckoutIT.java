@@ -78,6 +78,9 @@ class CheckoutIT {
         var ignored = succeeds("./mvnw verify -am -pl telemetry -Dstage=faults -Dmaven.test.failure.ignore");
         assertThat(ignored).as("the verdict is Maven's").contains("BUILD SUCCESS", "FAILED BrokenIT it_fails");
         assertThat(fails(found("repeat: (.*)", ignored))).contains("0 passed, 1 failed", "the second reason");
+        assertThat(succeeds("./mvnw verify -Pbuilt -am -pl telemetry -Dstage=servers"))
+                .as("an earlier failure does not count")
+                .contains("Tests run: 0");
     }
 
     @Test
