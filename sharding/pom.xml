@@ -34,6 +34,7 @@
       </activation>
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.Message;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Ledger;
@@ -17,14 +19,22 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessWrite;
+import dev.parvi.testkit.errands.ErrandEntity;
+import dev.parvi.testkit.errands.Note;
 import dev.parvi.traces.LogContext;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -133,6 +143,39 @@ class EntityActorTest {
         journal.letGo();
         for (var n = 1; n <= 11; n++) assertThat(completed().revision()).isEqualTo(n);
         assertThat(completed().revision()).isEqualTo(13);
+    }
+
+    @Test
+    void the_runner_of_turns_learns_that_the_state_is_ahead_of_the_store() {
+        var areAhead = new CopyOnWriteArrayList<Boolean>();
+        node.runTurns(new ShardedEntities.Turns() {
+            @Override
+            public void onStored(Logs.Entry event, ProcessState state, boolean isAhead) {
+                areAhead.add(isAhead);
+            }
+        });
+        var write = ProcessWrite.newBuilder();
+        write.getRecordBuilder()
+                .addCallsBuilder()
+                .setKind(ProcessCall.Kind.COMMAND)
+                .setName("Add of jar/j");
+        journal.hold();
+        var process = system.actorOf(EntityActor.props(new ErrandEntity(), node), "e");
+
+        tellErrand(process, "Run", Note.getDefaultInstance());
+        awaitHeld(1);
+        tellErrand(process, ".Record", write.build());
+        journal.letGo();
+        awaitHeld(1);
+        journal.letGo();
+
+        assertThat(List.of(completed().revision(), completed().revision())).containsExactly(1L, 2L);
+        assertThat(areAhead).containsExactly(true, false);
+    }
+
+    private void tellErrand(ActorRef process, String method, Message request) {
+        var command = Calls.own(ErrandEntity.TYPE, "e", method, request).withDeadline(Instant.MAX);
+        process.tell(delivered(command), caller.getRef());
     }
 
     @Test
@@ -509,7 +552,7 @@ class EntityActorTest {
         return (CommandOutcome.Completed) outcome();
     }
 
-    private static EventRecord event(com.google.protobuf.Message event) {
+    private static EventRecord event(Message event) {
         return EventRecord.newBuilder()
                 .setType(event.getDescriptorForType().getFullName())
                 .setPayload(event.toByteString())
