@@ -100,12 +100,14 @@ class EarlierProcessesScenario {
         if (site != null) site.close();
     }
 
+    @Tag("nightly")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_sqlite_keeps_money_and_keys() throws Exception {
         update(TestStore.SQLITE);
     }
 
+    @Tag("nightly")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_postgres_keeps_money_and_keys() throws Exception {

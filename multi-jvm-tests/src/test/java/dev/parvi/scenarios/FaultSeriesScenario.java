@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -53,8 +54,14 @@ class FaultSeriesScenario {
         running.forEach(FeatureLoad::close);
     }
 
+    @Tag("nightly")
+    @Test
+    void on_sqlite_too() throws Exception {
+        each_workload_keeps_its_guarantees(TestStore.SQLITE);
+    }
+
     @ParameterizedTest
-    @EnumSource(TestStore.class)
+    @EnumSource(names = {"POSTGRES", "CASSANDRA"})
     void each_workload_keeps_its_guarantees(TestStore kind) throws Exception {
         var arguments = Pockets.arguments(folder, ENTITIES);
         try (var site = new Site(kind, folder.resolve("source"));

@@ -44,6 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedDataIT {
     private static final Path RELEASED = Path.of("src", "test", "released");
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String LAST_RELEASE = "4f99889";
+
     /** Marks an answer that is given once a stored timer has fired. */
     private static final String AFTER_TIMER = "eventually";
 
@@ -76,10 +78,18 @@ class ReleasedDataIT {
         check(archive, storeOf(archive) == TestStore.SQLITE);
     }
 
+    /** With the test above, this opens each archive. */
     @Tag("releases")
     @ParameterizedTest
+    @MethodSource("remainingArchives")
+    void the_other_data_and_the_latest_copies_give_the_same_answers(Path archive) throws Exception {
+        check(archive, releaseOf(archive).equals(LAST_RELEASE));
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
     @MethodSource("archivesOfServers")
-    void copies_of_a_release_give_the_same_answers_on_the_other_stores(Path archive) throws Exception {
+    void copies_of_each_release_give_the_same_answers_on_the_other_stores(Path archive) throws Exception {
         check(archive, true);
     }
 
@@ -216,11 +226,18 @@ class ReleasedDataIT {
         }
     }
 
-    /** The long test opens the others: release 5 has the tables of releases 3 and 4, and SQLite covers their kinds of records. */
+    /** Release 5 has the tables of releases 3 and 4, and SQLite covers their kinds of records. */
     static Stream<Path> archivesOfEachChange() throws IOException {
         return archives().stream()
                 .filter(archive -> storeOf(archive) == TestStore.SQLITE
                         || !List.of("9e712a5", "f717678").contains(releaseOf(archive)));
+    }
+
+    static Stream<Path> remainingArchives() throws IOException {
+        var opened = archivesOfEachChange().toList();
+        return archivesOfServers()
+                .filter(archive ->
+                        !opened.contains(archive) || releaseOf(archive).equals(LAST_RELEASE));
     }
 
     static Stream<Path> archivesOfServers() throws IOException {

@@ -35,19 +35,29 @@ class RestoreScenario {
     private final Random random = new Random();
 
     @Test
+    void four_moments_of_postgres_conserve_money() throws Exception {
+        restoreMomentsOfPostgres(4, 2);
+    }
+
+    @Tag("nightly")
+    @Test
     void twenty_moments_of_postgres_conserve_money() throws Exception {
+        restoreMomentsOfPostgres(20, 4);
+    }
+
+    private void restoreMomentsOfPostgres(int count, int kills) throws Exception {
         List<Instant> moments;
         List<Receipt> receipts;
         try (var source = new Site(TestStore.POSTGRES, folder.resolve("source"));
                 var customers = new Customers()) {
             customers.start(source.startNodesInThisJvm(2).nodes());
-            moments = backUpWithKills(source, 4, Duration.ofSeconds(8));
+            moments = backUpWithKills(source, kills, Duration.ofSeconds(8));
             customers.stop();
             receipts = customers.receipts();
         }
 
         restoreInPostgres(moments.get(0), receipts);
-        for (var moment : moments.subList(1, 20)) restoreInSqlite(moment, receipts);
+        for (var moment : moments.subList(1, count)) restoreInSqlite(moment, receipts);
     }
 
     @Test

@@ -67,7 +67,7 @@ final class DispatchIT {
         }
     }
 
-    @Tag("features")
+    @Tag("nightly")
     @Test
     @ClusterTest(store = TestStore.POSTGRES)
     void fares_are_charged_and_settled_once_on_postgres(TestCluster cluster) throws IOException {

@@ -54,6 +54,7 @@ final class RestoredRidesIT {
         restore(1, 4, name -> "sqlite:" + folder.resolve(name + ".db"));
     }
 
+    @Tag("nightly")
     @Test
     void each_ride_is_charged_once_at_seventeen_moments_on_sqlite() throws Exception {
         restore(17, 20, name -> "sqlite:" + folder.resolve(name + ".db"));
