@@ -82,8 +82,12 @@ final class BillingScenario {
             eventually()
                     .until(() -> get(cluster.url() + "/_totals/subscription?customStatus.stage=DUNNING")
                             .contains("\"count\":" + NEW_CARDS));
+            // On a slow machine, the first renewals are due before the last one is subscribed.
+            var management = cluster.node("A").managementUrl();
+            post(management + "/pause/provider", "");
             var due = Instant.now().plusSeconds(dueInSeconds);
             inParallel(renewals, n -> subscribe(cluster.url(), "c" + n, due));
+            post(management + "/resume/provider", "");
             var latencies = new ArrayList<Long>();
             for (var n = 0; n < NEW_CARDS; n++) {
                 awaitCharges(20 + n * renewals * 3 / 100);

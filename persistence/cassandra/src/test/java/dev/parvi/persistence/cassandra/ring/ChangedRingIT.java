@@ -36,6 +36,8 @@ final class ChangedRingIT {
                         .session()
                         .execute(
                                 "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
+                // A server that does not know the change yet fails the requests that it gets as a new replica.
+                await().atMost(WAIT_MAX).until(administrator.session()::checkSchemaAgreement);
                 appendToAll(running, 3, 1, ENTITIES / 2);
                 try (var started = OneNode.open(url)) {
                     appendToAll(started, 3, ENTITIES / 2, ENTITIES);
