@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class JoinProgress {
     private volatile int membersNeeded;
     private volatile @Nullable String obstacle;
-    private volatile String search = "it has found no contact point: check parvi.node.formation";
+    private volatile String search = "it has found no contact point yet; if that lasts, check parvi.node.formation";
 
     /** Returns what the search for the cluster waits for. */
     public String search() {
