@@ -258,7 +258,11 @@ final class ClusterKitIT {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (var lines = new BufferedReader(new InputStreamReader(test.getInputStream(), StandardCharsets.UTF_8))) {
-            var node = Long.parseLong(lines.readLine());
+            // A slow start logs its progress first.
+            var node = Long.parseLong(lines.lines()
+                    .filter(line -> line.matches("\\d+"))
+                    .findFirst()
+                    .orElseThrow());
             assertThat(runningPids()).contains(node);
             test.destroyForcibly();
             await().atMost(WAIT_MAX).until(() -> !runningPids().contains(node));
