@@ -86,7 +86,8 @@ class CheckoutIT {
     @Test
     void a_stage_fails_if_its_tests_fail_crash_are_missing_or_are_skipped_in_continuous_integration()
             throws IOException {
-        Files.writeString(checkout().resolve(".ci/install"), "# These tests need no programs.");
+        // These tests need no programs and no earlier releases.
+        Files.writeString(checkout().resolve(".ci/install"), "distribution_of() { :; }");
         write("BrokenIT", "@Tag(\"faults\") @Test void it_fails() { fail(); }");
         write("IdleIT", "@Tag(\"features\") @Disabled(\"needs a tool\") @Test void it_is_skipped() {}");
         write(
