@@ -39,6 +39,7 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management_${scala.binary}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-bootstrap_${scala.binary}</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-sqlite</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 

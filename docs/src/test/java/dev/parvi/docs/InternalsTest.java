@@ -33,7 +33,7 @@ class InternalsTest {
             entry("NodeAnnouncements", "sends two private messages to the shard coordinators"),
             entry(
                     "PekkoShortcuts",
-                    "changes the waiting times of the leader, the resolver and the shard coordinators"));
+                    "shortens waits of the leader and the shard coordinators, and holds back the resolver"));
 
     private static final Map<String, String> USE_THE_DRIVER = Map.ofEntries(
             entry("CassandraConnection", "loads the driver's settings, and names its policies"),

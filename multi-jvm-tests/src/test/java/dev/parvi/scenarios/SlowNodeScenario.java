@@ -45,7 +45,7 @@ class SlowNodeScenario {
         assertThat(cluster.nodes())
                 .filteredOn(TestNode::isAlive)
                 .hasSize(2)
-                .anyMatch(node -> node.logged().contains("it answers later than"));
+                .anyMatch(node -> node.logged().contains("is broken, too slow, or loses packets"));
     }
 
     @Test
@@ -65,15 +65,15 @@ class SlowNodeScenario {
     @ClusterTest(
             needs = Needs.NETWORK,
             settings = {QUIET, PAUSE})
-    void one_slow_link_removes_no_node(TestCluster cluster) {
+    void one_link_that_is_too_slow_costs_one_of_its_ends(TestCluster cluster) {
         for (var seconds : List.of(2, 4, 6)) {
             cluster.apply(Fault.delay("B", "C", Duration.ofSeconds(seconds), Duration.ofSeconds(seconds)));
             await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
         }
 
-        await().during(Duration.ofSeconds(20))
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> cluster.nodes().stream().allMatch(TestNode::isAlive));
+        await().atMost(WITHIN).until(() -> !cluster.nodes().stream().allMatch(TestNode::isAlive));
+        assertThat(deposit(cluster, "B", 6)).isEqualTo(6);
+        assertThat(cluster.nodes()).filteredOn(TestNode::isAlive).hasSize(2).contains(cluster.node("A"));
     }
 
     /** The control: with a limit that the slow node always misses, the coordinator is blocked. */
@@ -102,7 +102,7 @@ class SlowNodeScenario {
         healthy.awaitReady();
     }
 
-    /** At five connections a second, the accept queue of the paused node would be full after 20 seconds. */
+    /** The accept queue of the paused node fills, which must not look like a lost machine. */
     @Test
     @ClusterTest(settings = {QUIET, "parvi.node.failure.stable-after=90s"})
     void a_paused_node_gets_all_of_its_time(TestCluster cluster) throws IOException {

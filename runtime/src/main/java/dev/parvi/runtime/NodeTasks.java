@@ -10,6 +10,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.metrics.TaskMetrics;
 import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.schema.Retention;
+import dev.parvi.runtime.cluster.LocalNodes;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.config.StartFailure;
@@ -22,7 +23,6 @@ import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.watch.FailureWatch;
-import dev.parvi.runtime.watch.LocalNodes;
 import dev.parvi.runtime.watch.StaleLockBreaker;
 import dev.parvi.sharding.ListedMembers;
 import dev.parvi.tasks.BackgroundTask;
@@ -98,14 +98,12 @@ final class NodeTasks {
 
     void watchOtherNodes(Readiness readiness) {
         var system = node.system();
-        termination.thenRun(
-                FailureWatch.start(
-                        system,
-                        node.settings().outboundHost(),
-                        readiness.started(),
-                        () -> LocalNodes.takeCrashed(directory))::close);
+        var watch = new FailureWatch(system, node.inStore(), node.settings().outboundHost());
+        var unused = readiness.started().thenRunAsync(watch::onStarted, Runnable::run);
+        termination.thenRun(watch.start(() -> LocalNodes.takeCrashed(directory))::close);
         Supplier<Duration> stalled = () -> node.store().stats().stalled();
-        termination.thenRun(StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), system)::close);
+        termination.thenRun(
+                StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), watch, system)::close);
     }
 
     void updateMetrics(Readiness readiness, ConsumerAdmin positions, ProcessAdmin processes) {

@@ -2,6 +2,7 @@ package dev.parvi.core.ownership;
 
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
 import java.util.Set;
 
@@ -23,6 +24,14 @@ public interface MembershipHost {
 
     /** Returns whether it is proven that this process has ended. */
     boolean hasEnded(StoreMember member);
+
+    /** Returns what the failure detector knows now. */
+    default Observations observations() {
+        return Observations.NONE;
+    }
+
+    /** Called once for each other node that must go. The host removes it from the cluster, and thus from the {@link View}. */
+    default void onEvicted(Eviction eviction) {}
 
     /** Called once, before any entity is loaded. */
     void onAdmitted();

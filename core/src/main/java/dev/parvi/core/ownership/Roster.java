@@ -2,13 +2,21 @@ package dev.parvi.core.ownership;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.MemberList;
+import dev.parvi.protobuf.PeerReport;
 import dev.parvi.protobuf.StoreMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The processes that may write to a store, as of one event of their log.
@@ -23,6 +31,9 @@ public record Roster(long revision, MemberList list) {
 
     /** A removed node matters only until it has learned of its removal. */
     private static final int REMOVED_MAX = 256;
+
+    /** The number of earlier evictions that remain when new ones are added. */
+    private static final int EVICTIONS_KEPT = 16;
 
     /** Reads the current roster. Only its revision is read if it is still this one. */
     public CompletableFuture<Roster> refresh(Logs logs) {
@@ -48,6 +59,17 @@ public record Roster(long revision, MemberList list) {
         return list.getRemovedList().contains(id);
     }
 
+    public Optional<Eviction> evictionOf(long id) {
+        return list.getEvictionsList().stream()
+                .filter(eviction -> eviction.getId() == id)
+                .findFirst();
+    }
+
+    /** Returns the reports of the open roll call by observer, or an empty map. */
+    Map<Long, PeerReport> rollCall() {
+        return list.getRollCallList().stream().collect(Collectors.toMap(PeerReport::getObserver, report -> report));
+    }
+
     /** Returns the store that has taken the place of this one, or an empty string if this one is not sealed. */
     public String successor() {
         return list.getSuccessor();
@@ -60,7 +82,7 @@ public record Roster(long revision, MemberList list) {
      * @param successor seals the store, so that no process can become a member; empty to open it
      */
     public CompletableFuture<Boolean> removeAll(Logs logs, String successor, long nowMillis) {
-        return next(without(ids()).list.toBuilder().setSuccessor(successor)).store(logs, nowMillis);
+        return next(emptied().setSuccessor(successor)).store(logs, nowMillis);
     }
 
     /** Returns the next roster, in which a challenge is answered and these nodes are removed, whether they were members or not. */
@@ -69,6 +91,8 @@ public record Roster(long revision, MemberList list) {
         removed.addAll(ids);
         return next(MemberList.newBuilder()
                 .setCluster(list.getCluster())
+                .addAllRollCall(list.getRollCallList())
+                .addAllEvictions(list.getEvictionsList())
                 .addAllMembers(list.getMembersList().stream()
                         .filter(member -> !ids.contains(member.getId()))
                         .toList())
@@ -80,12 +104,42 @@ public record Roster(long revision, MemberList list) {
         return next(without(List.of(id)).list.toBuilder().setChallenged(list.getChallenged()));
     }
 
+    /** The member takes the place of an evicted node: the one with its address, or else the earliest. */
     Roster with(StoreMember member) {
-        return next(list.toBuilder().clearChallenged().addMembers(member));
+        var joined = list.toBuilder().clearChallenged().addMembers(member);
+        IntStream.range(0, list.getEvictionsCount())
+                .filter(each -> !list.getEvictions(each).getIsReplaced())
+                .boxed()
+                .min(Comparator.comparing(
+                        each -> !list.getEvictions(each).getAddress().equals(member.getAddress())))
+                .ifPresent(each -> joined.getEvictionsBuilder(each).setIsReplaced(true));
+        return next(joined);
     }
 
     Roster replacedBy(StoreMember founder, String cluster) {
-        return next(without(ids()).list.toBuilder().setCluster(cluster).addMembers(founder));
+        return next(emptied().setCluster(cluster).addMembers(founder));
+    }
+
+    /** A new cluster misses no node of the earlier one. */
+    private MemberList.Builder emptied() {
+        var empty = without(ids()).list.toBuilder().clearRollCall();
+        empty.getEvictionsBuilderList().forEach(eviction -> eviction.setIsReplaced(true));
+        return empty;
+    }
+
+    Roster calling(Map<Long, PeerReport> reports) {
+        return next(list.toBuilder().clearRollCall().addAllRollCall(new TreeMap<>(reports).values()));
+    }
+
+    /** Closes the roll call. The evicted nodes remain members until their leases have ended. */
+    Roster evicting(List<Eviction> evictions, long nowMillis) {
+        var earlier = list.getEvictionsList();
+        var closed = list.toBuilder()
+                .clearRollCall()
+                .clearEvictions()
+                .addAllEvictions(earlier.subList(Math.max(0, earlier.size() - EVICTIONS_KEPT), earlier.size()));
+        evictions.forEach(eviction -> closed.addEvictions(eviction.toBuilder().setTimeMillis(nowMillis)));
+        return next(closed);
     }
 
     Roster challenged() {

@@ -3,8 +3,10 @@ package dev.parvi.core.ownership;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.ownership.MembershipHost.Status;
 import dev.parvi.core.ownership.MembershipHost.View;
+import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -28,6 +30,7 @@ public final class StoreMembership implements Ownership {
     /** For an import, which keeps the store busy, and for a search, which must not miss slow members. No client waits for either. */
     private static final long LONG_CHALLENGE_MILLIS = 10_000;
 
+    private static final String REMOVED = "the store has removed it from its members";
     private static final String NO_MEMBER = "this node is not a member of the cluster any more";
 
     private final MembershipHost host;
@@ -35,6 +38,8 @@ public final class StoreMembership implements Ownership {
     private final String cluster;
     private final Quorums quorums;
     private final Lease lease = new Lease();
+    private final RollCall rollCall;
+    private final Precedence removal = new Precedence();
     private final Waiters confirmations = new Waiters();
     private final Waiters takeOvers = new Waiters();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -42,7 +47,7 @@ public final class StoreMembership implements Ownership {
     /** The other nodes that have been in the view or in the roster, until the roster has removed them. */
     private final Set<Long> others = new HashSet<>();
 
-    private State state = State.OUTSIDE;
+    private volatile State state = State.OUTSIDE;
     private volatile Roster roster = Roster.NONE;
 
     /** The view in which entities may be loaded without further checks. */
@@ -61,6 +66,8 @@ public final class StoreMembership implements Ownership {
     private boolean isReading;
     private int roundsWithoutStore;
     private long roundAt;
+    private long observeAt;
+    private volatile long readAt;
     private long resumedAt;
     private long leaseUsedAt;
     private volatile boolean isLeaseUsed;
@@ -71,6 +78,7 @@ public final class StoreMembership implements Ownership {
         this.self = self;
         this.cluster = cluster;
         this.quorums = quorums;
+        this.rollCall = new RollCall(self.getId());
     }
 
     private enum State {
@@ -155,6 +163,19 @@ public final class StoreMembership implements Ownership {
         return roster;
     }
 
+    /** Returns the time since the store has last answered, in milliseconds. The result is empty unless this process is a member, which asks twice a second. */
+    public OptionalLong storeSilence() {
+        return state == State.MEMBER ? OptionalLong.of(host.now().uptime() - readAt) : OptionalLong.empty();
+    }
+
+    /** Evicts a node whose process has ended for certain. */
+    public void evict(Eviction proven) {
+        step(now -> {
+            rollCall.onProven(proven, now);
+            observeAt = now.uptime();
+        });
+    }
+
     /** Returns whether this process has promised not to remove the node for the time of a lease. */
     public boolean promise(long node) {
         var view = host.view();
@@ -170,12 +191,16 @@ public final class StoreMembership implements Ownership {
     /** Does everything that is possible now. */
     public void advance() {
         var now = host.now();
+        var observes = state != State.ENDED && now.uptime() >= observeAt;
+        if (observes) observe(now);
         var view = host.view();
         others.addAll(view.others());
         others.removeIf(roster::hasRemoved);
         if (state == State.OUTSIDE && founding == null && view.status() != Status.UP) mayAppend = false;
         else if (state != State.ENDED) request(view, now);
         if (state == State.MEMBER) {
+            if (observes && mayAppend && !isAppending && view.status() != Status.DOWN)
+                rollCall.next(roster, now).ifPresent(next -> append(next, now));
             var hasQuorum = others.size() + 1 >= quorums.withoutStore();
             lease.renew(others, roundsWithoutStore < AWAY_ROUNDS || !hasQuorum, now);
         } else lease.end();
@@ -184,6 +209,14 @@ public final class StoreMembership implements Ownership {
                 && view.others().containsAll(others);
         settled = isSettled ? view : null;
         answerWaiters(isSettled, now);
+    }
+
+    private void observe(Tick now) {
+        observeAt = now.uptime() + TICK_MILLIS / 2;
+        // The roster of a node outside may be old, or that of another cluster.
+        var known = state == State.OUTSIDE ? Roster.NONE : roster;
+        rollCall.observe(host.observations(), known, now);
+        rollCall.takeNews(known).forEach(host::onEvicted);
     }
 
     private void answerWaiters(boolean isSettled, Tick now) {
@@ -282,7 +315,17 @@ public final class StoreMembership implements Ownership {
                 .filter(node -> lease.condemn(node, now) || hasEnded(node))
                 .sorted()
                 .toList();
-        if (!lost.isEmpty() || roster.list().getChallenged()) append(roster.without(lost), now);
+        if (lost.isEmpty()) removal.reset();
+        if (roster.list().getChallenged() || (!lost.isEmpty() && removal.isTurnOf(rank(view), now.uptime())))
+            append(roster.without(lost), now);
+    }
+
+    /** Returns the number of living members that were admitted before this one. */
+    private long rank(View view) {
+        return roster.ids().stream()
+                .takeWhile(node -> node != self.getId())
+                .filter(view.others()::contains)
+                .count();
     }
 
     private boolean hasEnded(long node) {
@@ -299,6 +342,8 @@ public final class StoreMembership implements Ownership {
             // An append of this node may have overtaken the read. Otherwise, an older roster is from a restored store.
             if (read == null || read.revision() < roster.revision() && !known.equals(roster)) return;
             mayAppend = true;
+            rollCall.onRead(read, now.uptime() - readAt);
+            readAt = now.uptime();
             adopt(read, begun, now);
             if (state == State.MEMBER) confirmations.completeUpTo(mark);
         });
@@ -318,10 +363,13 @@ public final class StoreMembership implements Ownership {
     private void adopt(Roster current, Tick begun, Tick now) {
         var before = state == State.OUTSIDE ? Roster.NONE : roster;
         roster = current;
-        if (current.has(self.getId())) onListed(before, begun, now);
+        var eviction = current.evictionOf(self.getId());
+        if (eviction.isPresent() && (state == State.MEMBER || state == State.OUTSIDE))
+            exclude(REMOVED + ". " + EvictionText.of(eviction.get()));
+        else if (current.has(self.getId())) onListed(before, begun, now);
         else if (state == State.LEAVING) end();
         else if (state == State.MEMBER || state == State.OUTSIDE && current.hasRemoved(self.getId()))
-            exclude(current.successor().isEmpty() ? "the store has removed it from its members" : sealed());
+            exclude(current.successor().isEmpty() ? REMOVED : sealed());
     }
 
     private String sealed() {
@@ -338,6 +386,7 @@ public final class StoreMembership implements Ownership {
         if (state != State.OUTSIDE) return;
         state = State.MEMBER;
         roundAt = now.uptime();
+        rollCall.onAdmitted(roster, host.view().others());
         host.onAdmitted();
         endFounding(roster);
     }

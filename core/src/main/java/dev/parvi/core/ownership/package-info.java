@@ -14,6 +14,18 @@
  *
  * <p>A switchover <i>seals</i> the old store: it removes all members and names a successor. After their leases, no node may write or answer, and none is admitted.
  *
+ * <h2>Evictions</h2>
+ *
+ * <p>Nodes send each other reports of whom they miss. {@code Judgement} is a pure function from such reports to the nodes that must go. A node appends
+ * that <i>eviction</i> to the roster, so two nodes cannot evict each other, and a node without the store evicts nobody. All nodes then remove the
+ * evicted one from their cluster, and from the roster as any lost node. A node that a majority finds gone is removed at once, and recorded afterwards.
+ *
+ * <p>A node cannot tell whether those from which it has no report are lost, or are the healthy side. If their reports could change the result, it opens
+ * a <i>roll call</i>: it stores the reports that it has. Each node that reads them adds the reports that it has, if they change the result. One node
+ * thus answers for its whole side, and most never write. After three seconds without an answer, a survivor appends the eviction.
+ *
+ * <p>Any number of survivors may remain. That is safe because a lease needs the promises of all members, including the last survivor.
+ *
  * <h2>Answers</h2>
  *
  * <p>An answer is current if the node was still listed at some moment after the request began, and after its events were stored. This is because a

@@ -11,6 +11,7 @@ import dev.parvi.runtime.config.JoinProgress;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.NodeSetup;
 import dev.parvi.runtime.membership.NodeMembership;
+import dev.parvi.runtime.watch.JoinCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,10 @@ public final class ClusterEntry {
         var url = Passwords.location(EventStoreExtension.of(system).settings().store());
         var self = Cluster.get(system).selfAddress();
         var description = "this node (" + self + ", cluster \"" + name + "\", store " + url + ")";
-        NodeSetup.of(system).onStoreOpened(new NodeSetup.Founder(name, description, started.membership(), progress));
+        var check = new JoinCheck(system, settings, started.logs(), progress);
+        NodeSetup.of(system)
+                .onStoreOpened(
+                        new NodeSetup.Founder(name, description, started.membership(), progress, check::attempt));
         return started;
     }
 

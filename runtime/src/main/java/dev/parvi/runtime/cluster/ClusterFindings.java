@@ -1,9 +1,13 @@
 package dev.parvi.runtime.cluster;
 
+import dev.parvi.core.ownership.EvictionText;
 import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.core.ownership.Roster;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.StoreMember;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +18,10 @@ import java.util.List;
  * @param expected the configured number of nodes, or 0
  */
 public record ClusterFindings(long self, int expected) {
-    public List<Finding> of(View view, Roster roster) {
+    /** How long an eviction is shown if no node takes its place, and none is expected to. */
+    private static final Duration EVICTION_SHOWN = Duration.ofHours(1);
+
+    public List<Finding> of(View view, Roster roster, Instant now) {
         var findings = new ArrayList<Finding>();
         var foreign = roster.list().getMembersList().stream()
                 .filter(member -> member.getId() != self && !view.others().contains(member.getId()))
@@ -28,6 +35,13 @@ public record ClusterFindings(long self, int expected) {
                     "This node loads no entity meanwhile. If it lasts longer than a failover, check that the store accepts"
                             + " writes, and look for a second cluster."));
         var nodes = view.others().size() + 1;
+        for (var eviction : roster.list().getEvictionsList()) {
+            var time = Instant.ofEpochMilli(eviction.getTimeMillis()).truncatedTo(ChronoUnit.SECONDS);
+            var matters = expected > 0 ? nodes < expected : now.isBefore(time.plus(EVICTION_SHOWN));
+            if (matters && !eviction.getIsReplaced())
+                findings.add(finding(
+                        "removed-node", EvictionText.of(eviction) + " (" + time + ").", EvictionText.remedy(eviction)));
+        }
         if (nodes < expected)
             findings.add(
                     finding(

@@ -1,15 +1,14 @@
 package dev.parvi.runtime.cluster;
 
 import dev.parvi.core.ownership.Roster;
-import dev.parvi.protobuf.StoreMember;
 import dev.parvi.runtime.config.NodeSetup;
+import dev.parvi.runtime.watch.JoinCheck;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
@@ -78,9 +77,7 @@ public final class RosterDecider implements JoinDecider {
                 .flatMap(Set::stream)
                 .collect(Collectors.toSet());
         if (!foreign.isEmpty()) refuse(foreign);
-        return living.ids().isEmpty()
-                ? tryToFound(withoutMembers(info))
-                : after(living).asCompletedFuture();
+        return living.ids().isEmpty() ? tryToFound(withoutMembers(info)) : after(living);
     }
 
     private void refuse(Set<Address> foreign) {
@@ -123,29 +120,31 @@ public final class RosterDecider implements JoinDecider {
             founder.progress()
                     .onObstacle(founder.description() + " needs " + needed + " of the nodes " + names(answered)
                             + " for a new cluster, but its store lists fewer. " + REMEDY);
-        return FutureConverters.asScala(founder.membership().found()).map(this::after, system.dispatcher());
+        return FutureConverters.asScala(founder.membership().found()).flatMap(this::after, system.dispatcher());
     }
 
-    private JoinDecision after(Roster roster) {
-        if (isStopping()) return KeepProbing$.MODULE$;
+    private Future<JoinDecision> after(Roster roster) {
+        if (isStopping()) return KeepProbing$.MODULE$.asCompletedFuture();
         var self = Cluster.get(system).selfUniqueAddress().longUid();
-        if (roster.has(self)) return JoinSelf$.MODULE$;
+        if (roster.has(self)) return JoinSelf$.MODULE$.asCompletedFuture();
         founder.progress().needMembers(0);
         founder.progress().clearObstacle();
-        if (roster.hasRemoved(self)) return KeepProbing$.MODULE$;
+        if (roster.hasRemoved(self)) return KeepProbing$.MODULE$.asCompletedFuture();
         var name = roster.list().getCluster();
         if (!name.equals(founder.cluster()) || roster.ids().isEmpty()) {
             LOG.warn(
                     "This node waits, because {} uses the store",
                     name.isEmpty() ? "an import" : "the cluster \"" + name + '"');
-            return KeepProbing$.MODULE$;
+            return KeepProbing$.MODULE$.asCompletedFuture();
         }
+        return FutureConverters.asScala(founder.joinCheck().apply(roster))
+                .map(reached -> reached.map(this::join).orElse(KeepProbing$.MODULE$), system.dispatcher());
+    }
+
+    private JoinDecision join(Roster roster) {
         var living = addressesIn(roster);
         LOG.info("The store has a living cluster, which this node joins: {}", living);
-        founder.progress()
-                .onSearch("it has asked " + names(living)
-                        + " to let it join. They and this node must reach each other at parvi.node.host and parvi.node.port, here "
-                        + Cluster.get(system).selfAddress());
+        founder.progress().onSearch("it has asked " + names(living) + " to let it join");
         return new JoinOtherSeedNodes(living);
     }
 
@@ -154,13 +153,8 @@ public final class RosterDecider implements JoinDecider {
         return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
     }
 
-    /** An import has no address. */
     private static Set<Address> addressesIn(Roster roster) {
-        return roster.list().getMembersList().stream()
-                .map(StoreMember::getAddress)
-                .filter(address -> !address.isEmpty())
-                .map(AddressFromURIString::parse)
-                .collect(Collectors.toSet());
+        return Set.copyOf(JoinCheck.addressesIn(roster));
     }
 
     private static String names(Set<Address> nodes) {

@@ -3,7 +3,7 @@
  *
  * <p>Nodes with the same data folder find each other there. The process of each node locks its entry, and {@code MemberDirectory} uses this
  * lock as proof that the process exists. {@code FounderDecider} ensures that only one cluster is founded in a folder, and {@code
- * RosterDecider} in a store. Pekko's split-brain resolver handles the cases that they cannot prove.
+ * RosterDecider} in a store.
  *
  * <p>Pekko's bootstrap waits until the contact points are stable, which is slow, and wrong if a node starts later. In a folder, a node
  * founds a cluster if it holds the founder's lock and has then had two answers from every node that was alive; the first answer may predate

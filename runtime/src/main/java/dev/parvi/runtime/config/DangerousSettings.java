@@ -93,7 +93,7 @@ public final class DangerousSettings {
                                             .plusSeconds(10))
                             < 0,
                     "must be at least 10s longer than parvi.node.failure.stable-after:"
-                            + " a starved machine would stop every node"),
+                            + " the resolver would decide before the store can"),
             new Danger(
                     "parvi.node.failure.acceptable-pause",
                     config -> config.getDuration("parvi.node.failure.acceptable-pause")

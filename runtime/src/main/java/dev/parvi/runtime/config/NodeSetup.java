@@ -1,7 +1,11 @@
 package dev.parvi.runtime.config;
 
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.core.ownership.StoreMembership;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,12 @@ public final class NodeSetup extends Setup {
      * What a node needs to join or found the cluster with this name.
      *
      * @param description names the node, its cluster and its store in messages
+     * @param joinCheck returns the current roster if this node reaches its members well enough to join them
      */
-    public record Founder(String cluster, String description, StoreMembership membership, JoinProgress progress) {}
+    public record Founder(
+            String cluster,
+            String description,
+            StoreMembership membership,
+            JoinProgress progress,
+            Function<Roster, CompletableFuture<Optional<Roster>>> joinCheck) {}
 }

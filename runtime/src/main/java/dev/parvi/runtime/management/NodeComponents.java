@@ -14,12 +14,12 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.cluster.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +55,9 @@ public record NodeComponents(
     }
 
     List<Finding> findings() {
-        var self = Cluster.get(system).selfUniqueAddress().longUid();
         var expected = ClusterSizeSettings.from(system.settings().config()).nodes();
-        return new ClusterFindings(self, expected)
-                .of(inStore.view(), inStore.membership().roster());
+        return new ClusterFindings(inStore.id(), expected)
+                .of(inStore.view(), inStore.membership().roster(), Instant.now());
     }
 
     /** Returns the URL of the store without a user, a password or parameters. */

@@ -40,6 +40,10 @@ abstract class MembershipThread implements MembershipHost, AutoCloseable {
                 () -> run(membership::advance), 0, StoreMembership.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    public final long id() {
+        return id;
+    }
+
     public final StoreMembership membership() {
         return membership;
     }

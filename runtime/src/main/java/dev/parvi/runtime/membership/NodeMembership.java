@@ -1,13 +1,17 @@
 package dev.parvi.runtime.membership;
 
 import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.ownership.Observations;
 import dev.parvi.core.ownership.Quorums;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -33,6 +37,8 @@ public final class NodeMembership extends MembershipThread {
     private final Predicate<StoreMember> hasEnded;
     private final ActorRef promises;
     private volatile @Nullable Seen seen;
+    private volatile Supplier<Observations> observations = () -> Observations.NONE;
+    private volatile Consumer<Eviction> onEvicted = eviction -> {};
 
     private NodeMembership(
             ActorSystem system,
@@ -63,6 +69,22 @@ public final class NodeMembership extends MembershipThread {
         var started = new NodeMembership(system, store, self, name, quorums, folder::hasEnded);
         started.start();
         return started;
+    }
+
+    /** Connects the failure detector. Call it before the node joins. */
+    public void watchWith(Supplier<Observations> detector, Consumer<Eviction> removal) {
+        onEvicted = removal;
+        observations = detector;
+    }
+
+    @Override
+    public Observations observations() {
+        return observations.get();
+    }
+
+    @Override
+    public void onEvicted(Eviction eviction) {
+        onEvicted.accept(eviction);
     }
 
     @Override

@@ -102,7 +102,7 @@ final class ClusterRisks {
                 ? RiskKind.CLOCKS.absent("the clocks of the nodes agree")
                 : RiskKind.CLOCKS.found(
                         "the clock of " + String.join(", ", wrong)
-                                + ": deadlines, expiry and removal come early or late",
+                                + ": scheduled commands, expiry and removal come early or late",
                         "Synchronize the clocks.");
     }
 

@@ -1,14 +1,13 @@
 package dev.parvi.runtime.watch;
 
+import dev.parvi.core.ownership.StoreMembership;
 import dev.parvi.protobuf.DelayProbe;
 import dev.parvi.protobuf.DelayReport;
-import dev.parvi.runtime.watch.DelayEvidence.Starting;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
@@ -26,85 +25,73 @@ final class DelayProbes extends AbstractActorWithTimers {
     private final ActorSystem system = getContext().getSystem();
     private final Cluster cluster = Cluster.get(system);
     private final Departures departures = new Departures(system);
-    private final FailureDetector<Long> detector;
-    private final Set<Long> startedNodes = new HashSet<>();
-    private final DelayReport.Builder ownReport =
-            DelayReport.newBuilder().setObserver(cluster.selfUniqueAddress().longUid());
+    private final FailureDetector detector;
+    private final StoreMembership membership;
 
-    private enum Signal {
-        UP,
+    enum Signal {
         STARTED,
-        ROUND
+        ROUND,
+        /** The others should not wait for the next round to learn what a port has shown. */
+        REPORT
     }
 
-    private DelayProbes(FailureDetector<Long> detector) {
+    private DelayProbes(FailureDetector detector, StoreMembership membership) {
         this.detector = detector;
+        this.membership = membership;
     }
 
     /** Starts the actor on the resolver's dispatcher, where requests cannot delay it. It stops with the actor system. */
-    static void start(ActorSystem system, FailureDetector<Long> detector, CompletionStage<Void> started) {
-        var cluster = Cluster.get(system);
-        var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector));
-        var actor = system.actorOf(props.withDispatcher(cluster.settings().UseDispatcher()), NAME);
-        var unused = started.thenRunAsync(() -> actor.tell(Signal.STARTED, actor), Runnable::run);
+    static ActorRef start(ActorSystem system, FailureDetector detector, StoreMembership membership) {
+        var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector, membership));
+        return system.actorOf(
+                props.withDispatcher(Cluster.get(system).settings().UseDispatcher()), NAME);
     }
 
     @Override
     public void preStart() {
-        var self = getSelf();
-        cluster.subscribe(self, MemberUp.class, MemberRemoved.class);
-        cluster.registerOnMemberUp(() -> self.tell(Signal.UP, self));
+        cluster.subscribe(getSelf(), MemberUp.class, MemberRemoved.class);
+        getTimers()
+                .startTimerWithFixedDelay(Signal.ROUND, Signal.ROUND, Duration.ofMillis(FailureDetector.ROUND_MILLIS));
     }
 
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(
-                        Signal.UP,
-                        up -> getTimers().startTimerWithFixedDelay(Signal.ROUND, Signal.ROUND, DelayEvidence.ROUND))
                 .matchEquals(Signal.STARTED, started -> onStarted())
                 .matchEquals(Signal.ROUND, round -> advance())
+                .matchEquals(Signal.REPORT, due -> inform(detector.toInform(FailureWatch.now())))
                 .match(ActorIdentity.class, answer -> onAnswer(DelayProbe.parseFrom((byte[]) answer.correlationId())))
-                .match(byte[].class, report -> onReport(DelayReport.parseFrom(report)))
-                .match(MemberUp.class, event -> announceStart(event.member()))
+                .match(byte[].class, report -> detector.onReport(DelayReport.parseFrom(report), FailureWatch.now()))
+                .match(MemberUp.class, event -> inform(List.of(Departures.numberOf(event.member()))))
                 .match(MemberRemoved.class, this::onRemoved)
                 .match(CurrentClusterState.class, initial -> {})
                 .build();
     }
 
     private void advance() {
-        var now = System.nanoTime();
-        var peers = departures.peers();
-        var starting = peers.others().stream().filter(this::isStarting).collect(Collectors.toSet());
-        var round = detector.advance(peers, new Starting<>(starting, !ownReport.getHasStarted()), now);
-        if (round.delaysResolver()) PekkoShortcuts.delayResolver(system);
-        detector.takeLost().forEach(departures::declare);
-        for (var node : round.probed()) {
-            var probe = DelayProbe.newBuilder().setNode(node).setSentNanos(now).build();
-            departures
-                    .member(node)
-                    .ifPresent(member -> send(member, PekkoShortcuts.REPLICATOR, new Identify(probe.toByteArray())));
+        var now = FailureWatch.now();
+        var probes = detector.advance(departures.surroundings(), membership.storeSilence(), now);
+        PekkoShortcuts.letResolverDecide(system, detector.letsResolverDecide(now));
+        for (var member : departures.members(probes.receivers())) {
+            var probe = DelayProbe.newBuilder()
+                    .setNode(Departures.numberOf(member))
+                    .setSent(probes.sent())
+                    .build();
+            send(member, PekkoShortcuts.REPLICATOR, new Identify(probe.toByteArray()));
         }
-        ownReport.clearLate().addAllLate(round.late());
-        for (var node : round.informed()) departures.member(node).ifPresent(this::inform);
+        inform(detector.toInform(now));
     }
 
-    private boolean isStarting(long node) {
-        return !startedNodes.contains(node);
-    }
-
+    /** If the message is lost, the receiver waits longer for this node, until the next report or the end of the time for a start. */
     private void onStarted() {
-        ownReport.setHasStarted(true);
-        cluster.state().getMembers().forEach(this::announceStart);
+        detector.onStarted();
+        cluster.state().getMembers().forEach(member -> inform(List.of(Departures.numberOf(member))));
     }
 
-    /** If the message is lost, the receiver waits longer for this node, until the next report or the end of the warm-up. */
-    private void announceStart(Member to) {
-        if (ownReport.getHasStarted() && !to.equals(cluster.selfMember())) inform(to);
-    }
-
-    private void inform(Member member) {
-        send(member, "/user/" + NAME, ownReport.build().toByteArray());
+    private void inform(List<Long> nodes) {
+        if (nodes.isEmpty()) return;
+        var report = detector.report(FailureWatch.now()).toByteArray();
+        for (var member : departures.members(nodes)) send(member, "/user/" + NAME, report);
     }
 
     private void send(Member to, String path, Object message) {
@@ -112,16 +99,11 @@ final class DelayProbes extends AbstractActorWithTimers {
     }
 
     private void onAnswer(DelayProbe probe) {
-        detector.onAnswer(probe.getNode(), probe.getSentNanos(), System.nanoTime());
-    }
-
-    private void onReport(DelayReport report) {
-        if (report.getHasStarted()) startedNodes.add(report.getObserver());
-        detector.onReport(report.getObserver(), Set.copyOf(report.getLateList()), System.nanoTime());
+        detector.onAnswer(probe.getNode(), probe.getSent(), FailureWatch.now());
     }
 
     private void onRemoved(MemberRemoved event) {
-        startedNodes.remove(event.member().uniqueAddress().longUid());
+        detector.onRemoved(Departures.numberOf(event.member()));
         if (!event.previousStatus().equals(MemberStatus.exiting())) PekkoShortcuts.endWaitsOfCoordinators(system);
     }
 }

@@ -1,8 +1,13 @@
 package dev.parvi.runtime.watch;
 
+import dev.parvi.core.ownership.EvictionText;
+import dev.parvi.protobuf.Eviction;
+import dev.parvi.protobuf.StoreMember;
+import dev.parvi.runtime.watch.FailureDetector.Surroundings;
+import dev.parvi.sharding.ReleaseNumbers;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -13,8 +18,9 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows the members of the cluster to the {@link FailureDetector}, by their unique numbers, and removes the lost ones. */
+/** Shows the members of the cluster to the {@link FailureDetector}, by their unique numbers, and removes the evicted ones. */
 final class Departures {
+    private static final int FIRST_WITH_ROLL_CALLS = 7;
     private static final Collection<MemberStatus> LISTENING =
             List.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up(), MemberStatus.leaving());
 
@@ -29,50 +35,49 @@ final class Departures {
     }
 
     boolean isSelfKnown() {
-        return member(cluster.selfUniqueAddress().longUid()).isPresent();
+        return !members(List.of(cluster.selfUniqueAddress().longUid())).isEmpty();
     }
 
-    Optional<Member> member(long node) {
-        return members().filter(member -> numberOf(member) == node).findFirst();
+    List<Member> members(Collection<Long> nodes) {
+        var wanted = Set.copyOf(nodes);
+        return members().filter(member -> wanted.contains(numberOf(member))).toList();
     }
 
-    FailureDetector.Peers<Long> peers() {
-        var self = cluster.selfMember();
+    /** A node that has not joined yet, or is on its way out, observes nothing. */
+    Surroundings surroundings() {
         var listening = members()
                 .filter(member -> LISTENING.contains(member.status()))
-                .sorted(Member.ordering())
+                .sorted(Member.ageOrdering())
                 .toList();
-        var behind = listening.stream().filter(other -> Member.ordering().compare(other, self) > 0);
-        var before = listening.stream().filter(other -> Member.ordering().compare(other, self) < 0);
-        return new FailureDetector.Peers<>(
-                Stream.concat(behind, before).map(Departures::numberOf).toList(),
-                cluster.state().getUnreachable().stream()
+        if (!listening.contains(cluster.selfMember())) return Surroundings.NONE;
+        return new Surroundings(
+                listening.stream()
+                        .map(member -> StoreMember.newBuilder()
+                                .setId(numberOf(member))
+                                .setAddress(member.address().toString())
+                                .build())
+                        .toList(),
+                listening.stream()
+                        .filter(member -> !cluster.failureDetector().isAvailable(member.address()))
                         .map(Departures::numberOf)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                cluster.state().unreachable().nonEmpty(),
+                !ReleaseNumbers.allAtLeast(cluster, FIRST_WITH_ROLL_CALLS));
     }
 
-    void declare(long node, FailureDetector.Loss loss) {
-        member(node).ifPresent(member -> {
-            LOG.warn("Node {} {}; its entities move", member.address(), describe(loss));
+    void remove(Eviction eviction) {
+        LOG.warn("{}; its entities move", EvictionText.of(eviction));
+        for (var member : members(List.of(eviction.getId()))) {
             cluster.down(member.address());
             PekkoShortcuts.markUnreachable(system, member);
-        });
-    }
-
-    private static String describe(FailureDetector.Loss loss) {
-        return switch (loss) {
-            case UNLOCKED -> "is gone";
-            case REFUSING -> "is gone: its port refuses connections";
-            case SILENT -> "is gone: its machine does not respond";
-            case LATE -> "is removed: it answers later than parvi.node.failure.acceptable-pause, or not at all";
-        };
+        }
     }
 
     private Stream<Member> members() {
         return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
     }
 
-    private static long numberOf(Member member) {
+    static long numberOf(Member member) {
         return member.uniqueAddress().longUid();
     }
 }

@@ -1,129 +1,290 @@
 package dev.parvi.runtime.watch;
 
-import dev.parvi.runtime.watch.DelayEvidence.Starting;
+import dev.parvi.core.ownership.Observations;
+import dev.parvi.protobuf.DelayReport;
+import dev.parvi.protobuf.PeerReport;
+import dev.parvi.protobuf.StoreMember;
 import dev.parvi.runtime.watch.Handshakes.Answer;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Decides which nodes are lost, from file locks, ports and delays. It does no I/O: {@link FailureWatch} collects the evidence, and removes the
- * nodes. Times are in {@link System#nanoTime()}. Thread-safe.
+ * Observes the links of a node, and collects the reports of the others. It removes nobody and does no I/O. Thread-safe.
  *
- * @param <N> the type that identifies a node
+ * <p>Arguments named {@code now} are milliseconds of a monotonic clock. Links are judged by the <i>running time</i> instead, which stands still while
+ * this process is paused. A node that wakes up therefore accuses nobody, and a starved one is slow to.
  */
-final class FailureDetector<N> {
-    /** Each connection costs the receiver a stream, so ports are tried only while a probe has had no answer for this time. */
-    private static final long OVERDUE_NANOS = Duration.ofMillis(100).toNanos();
+final class FailureDetector {
+    /** The interval of probes and reports. */
+    static final long ROUND_MILLIS = 250;
 
-    /** The pause after a round in which all ports have accepted. */
-    private static final long ACCEPTED_NANOS = Duration.ofMillis(400).toNanos();
+    /** A node that has just joined still loads its classes, and would be just as slow after a restart. */
+    static final long START_MILLIS = 30_000;
 
-    /** The same pause if a start explains all missing answers. A starting node takes connections slowly, and a full queue looks like a lost host. */
-    private static final long STARTING_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long RUNNING_MILLIS_MAX = 2 * ROUND_MILLIS;
+    private static final long REPORT_MILLIS = 2_000;
 
-    /** A longer time between two rounds of handshakes means that this process was paused. */
-    private static final long GAP_MAX_NANOS = Duration.ofMillis(1_400).toNanos();
+    /** The number of nodes that get each probe while nothing is wrong. The others take turns, in this number of rounds. */
+    private static final int NEIGHBOURS = 3;
 
-    /** In a larger cluster, each node tries the ports of the next nodes in the ring, as with heartbeats. */
-    private static final int PORTS_MAX = 9;
+    private static final int ROUNDS_FOR_ALL = 16;
 
-    private final DelayEvidence<N> delays;
-    private final PortEvidence<N> ports = new PortEvidence<>();
-    private final Map<N, Long> unansweredSince = new HashMap<>();
-    private final Map<N, Loss> lost = new HashMap<>();
-    private Set<N> excused = Set.of();
-    private long portsTried;
-    private boolean haveAllAccepted;
+    private final long self;
+    private final FailureSettings settings;
+    private final StoreLink store;
+    private final Allowance pauses;
+    private final Set<Long> started = new HashSet<>();
 
-    /** The evidence that a node is lost. */
-    enum Loss {
-        UNLOCKED,
-        REFUSING,
-        SILENT,
-        LATE
-    }
+    /** In the order of a ring that begins after this node. */
+    private Map<Long, Peer> peers = Map.of();
 
-    /**
-     * @param others the nodes that should answer, in the order of a ring that begins after this node
-     * @param unreachable the nodes whose heartbeats are missing
-     */
-    record Peers<N>(List<N> others, Set<N> unreachable) {
-        private List<N> observed() {
-            return others.subList(0, Math.min(others.size(), PORTS_MAX));
-        }
-    }
+    private Surroundings cluster = Surroundings.NONE;
+    private long rounds;
+    private long roundAt;
+    private long runningAtRound;
+    private long alertUntil;
+    private long reachableAt;
 
     /**
-     * What to send in one round.
+     * What Pekko knows.
      *
-     * @param probed the receivers of a probe
-     * @param informed the receivers of a report of the late nodes
+     * @param members the nodes that should answer, including this one, oldest first
+     * @param withoutHeartbeats the nodes whose heartbeats this one misses
+     * @param hasUnreachable whether any node misses heartbeats
      */
-    record Outgoing<N>(List<N> probed, List<N> informed, Set<N> late, boolean delaysResolver) {}
-
-    FailureDetector(FailureSettings settings) {
-        this.delays = new DelayEvidence<>(settings);
+    record Surroundings(
+            List<StoreMember> members, Set<Long> withoutHeartbeats, boolean hasUnreachable, boolean hasEarlierRelease) {
+        static final Surroundings NONE = new Surroundings(List.of(), Set.of(), false, false);
     }
 
-    /** A released file lock proves that the process has ended, so it needs no majority. */
-    synchronized void onUnlocked(N node) {
-        lost.put(node, Loss.UNLOCKED);
+    /** The receivers of a probe, and the value that they return to {@link #onAnswer}. */
+    record Probes(List<Long> receivers, long sent) {}
+
+    /** The nodes whose ports are tried, and the value for {@link #onHandshakes}. */
+    record Ports(List<Long> nodes, long begun) {}
+
+    FailureDetector(long self, FailureSettings settings, long now) {
+        this.self = self;
+        this.settings = settings;
+        this.store = new StoreLink(settings);
+        this.pauses = new Allowance(settings.tolerance());
+        this.roundAt = now;
+        this.alertUntil = now;
     }
 
-    synchronized void onAnswer(N node, long sent, long now) {
-        unansweredSince.remove(node);
-        delays.onAnswer(node, sent, now);
+    synchronized void onStarted() {
+        started.add(self);
     }
 
-    synchronized void onReport(N observer, Set<N> late, long now) {
-        delays.onReport(observer, late, now);
+    synchronized void onRemoved(long node) {
+        started.remove(node);
     }
 
-    /** Call it once in each {@link DelayEvidence#ROUND}. */
-    synchronized Outgoing<N> advance(Peers<N> peers, Starting<N> starting, long now) {
-        var verdict = delays.evaluate(Set.copyOf(peers.others), peers.unreachable, starting, now);
-        excused = verdict.excused();
-        verdict.lost().forEach(node -> lost.putIfAbsent(node, Loss.LATE));
-        var probed = delays.toAsk(peers.others, verdict, now);
-        unansweredSince.keySet().retainAll(probed);
-        probed.forEach(node -> unansweredSince.putIfAbsent(node, now));
-        var informed = peers.others.stream()
-                .filter(node -> verdict.isAlert() && !verdict.late().contains(node))
+    synchronized void onAnswer(long node, long sent, long now) {
+        var peer = peers.get(node);
+        if (peer != null) peer.link.onAnswer(sent, running(now));
+    }
+
+    synchronized void onReport(DelayReport report, long now) {
+        if (report.getHasStarted()) started.add(report.getObserver());
+        var peer = peers.get(report.getObserver());
+        if (peer == null) return;
+        peer.report = report;
+        peer.reportedAt = now;
+        if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
+    }
+
+    /**
+     * Call it once in each round.
+     *
+     * @param storeSilence see {@link dev.parvi.core.ownership.StoreMembership#storeSilence}
+     */
+    synchronized Probes advance(Surroundings current, OptionalLong storeSilence, long now) {
+        var running = running(now);
+        var millis = running - runningAtRound;
+        if (now - roundAt > settings.acceptablePause()) pauses.onFailing(now - roundAt);
+        else pauses.onWorking(millis);
+        roundAt = now;
+        runningAtRound = running;
+        adopt(current, running);
+        store.onSilence(storeSilence, running);
+        // If all nodes are slow, the cluster is busy, and would be busier with a node less.
+        var blamesSlow = peers.size() == 1
+                || !nodesWith(peer -> !peer.link.isLate(running)).isEmpty();
+        for (var peer : peers.values()) {
+            judgeLink(peer, blamesSlow, millis, running);
+            judgeStore(peer, millis, now);
+        }
+        return probe(running, now);
+    }
+
+    private void adopt(Surroundings current, long running) {
+        cluster = current;
+        if (!current.hasUnreachable()) reachableAt = running;
+        var ring = new ArrayList<>(
+                current.members().stream().map(StoreMember::getId).toList());
+        Collections.rotate(ring, -ring.indexOf(self));
+        var adopted = new LinkedHashMap<Long, Peer>();
+        for (var node : ring)
+            if (node != self) adopted.put(node, peers.containsKey(node) ? peers.get(node) : new Peer(node, running));
+        peers = adopted;
+    }
+
+    /** Without the store, nobody can be evicted, and the links of a network that returns need their whole time. */
+    private void judgeLink(Peer peer, boolean blamesSlow, long millis, long running) {
+        var link = peer.link;
+        var isTooSlow = link.isLate(running) && blamesSlow && link.age(running) >= START_MILLIS;
+        if (!store.answers() || isExcused(peer, running)) link.excuse(running);
+        else if (link.isSilent(running)
+                || isTooSlow
+                || cluster.withoutHeartbeats().contains(peer.id)) link.onFailing(millis, running);
+        else link.onWorking(millis, running);
+    }
+
+    private boolean isExcused(Peer peer, long running) {
+        return peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
+    }
+
+    private void judgeStore(Peer peer, long millis, long now) {
+        if (!store.isSound(running(now))) peer.withoutStore.restore();
+        else if (peer.isWitness(now) && peer.report.getPeers().getLacksStore()) peer.withoutStore.onFailing(millis);
+        else peer.withoutStore.onWorking(millis);
+    }
+
+    private Probes probe(long running, long now) {
+        var probesAll = isAlert(now);
+        var receivers = new ArrayList<Long>();
+        var place = 0;
+        for (var peer : peers.values()) {
+            var hasTurn = place < NEIGHBOURS || (place + rounds) % ROUNDS_FOR_ALL == 0;
+            place++;
+            if (!probesAll && !hasTurn && !peer.link.isWaiting()) continue;
+            peer.link.onProbed(running);
+            receivers.add(peer.id);
+        }
+        rounds++;
+        return new Probes(receivers, running);
+    }
+
+    synchronized Ports portsToTry(long now) {
+        var running = running(now);
+        return new Ports(nodesWith(peer -> peer.link.isPortDue(running)), running);
+    }
+
+    synchronized void onHandshakes(Map<Long, Answer> answers, long begun, long now) {
+        answers.forEach((node, answer) -> {
+            var peer = peers.get(node);
+            if (peer != null) peer.link.onHandshake(answer, begun, running(now));
+        });
+    }
+
+    /** Returns the nodes that should get the {@link #report} now: none while no node has a suspicion. */
+    synchronized List<Long> toInform(long now) {
+        return isAlert(now) ? List.copyOf(peers.keySet()) : List.of();
+    }
+
+    synchronized DelayReport report(long now) {
+        var running = running(now);
+        var observed = PeerReport.newBuilder().setObserver(self).setLacksStore(store.isLacking());
+        var own = Math.max(pauses.usedPercent(), store.trouble(running));
+        if (own > 0) observed.putTrouble(self, own);
+        for (var peer : peers.values()) {
+            var trouble = peer.link.trouble(running);
+            if (trouble > 0) observed.putTrouble(peer.id, trouble);
+            if (peer.link.isRefusing()) observed.addRefusing(peer.id);
+            if (peer.link.isUnreachable(running)) observed.addUnreachable(peer.id);
+            if (peer.withoutStore.isUsedUp()) observed.addWithoutStore(peer.id);
+        }
+        return DelayReport.newBuilder()
+                .setObserver(self)
+                .setHasStarted(started.contains(self))
+                .addAllLate(nodesWith(peer -> peer.link.isLate(running)))
+                .setIsCalm(isCalm(running))
+                .setPeers(observed)
+                .build();
+    }
+
+    synchronized Observations observations(long now) {
+        var reports = new HashMap<Long, PeerReport>();
+        reports.put(self, report(now).getPeers());
+        for (var peer : peers.values())
+            if (peer.isWitness(now) && peer.report.hasPeers()) reports.put(peer.id, peer.report.getPeers());
+        return new Observations(cluster.members(), reports, cluster.hasEarlierRelease());
+    }
+
+    /** Returns the nodes that at least half of the members have missed for the whole tolerance, whatever the store does. */
+    synchronized List<Long> frozen(long now) {
+        var witnesses = witnesses(now);
+        if (2 * (witnesses.size() + 1) < cluster.members().size()) return List.of();
+        return nodesWith(peer -> peer.link.silence(running(now)) > settings.tolerance()
+                && !isExcused(peer, running(now))
+                && witnesses.stream().allMatch(witness -> witness.getLateList().contains(peer.id)));
+    }
+
+    /**
+     * Returns whether Pekko's resolver may act. It must while a member cannot answer a roll call. Otherwise it decides what the store has not decided
+     * for long, but only on the side of a majority whose nodes hear each other: elsewhere it would end this node, or both ends of a link.
+     */
+    synchronized boolean letsResolverDecide(long now) {
+        var running = running(now);
+        if (cluster.hasEarlierRelease())
+            return nodesWith(peer -> isExcused(peer, running)).isEmpty();
+        var late = nodesWith(peer -> peer.link.isLate(running));
+        var witnesses = witnesses(now);
+        return running - reachableAt > settings.unstableAfter()
+                && 2 * (witnesses.size() + 1) > cluster.members().size()
+                && witnesses.stream()
+                        .allMatch(witness -> Set.copyOf(witness.getLateList()).equals(Set.copyOf(late)));
+    }
+
+    private List<DelayReport> witnesses(long now) {
+        return peers.values().stream()
+                .filter(peer -> peer.isWitness(now))
+                .map(peer -> peer.report)
                 .toList();
-        return new Outgoing<>(
-                probed, informed, verdict.late(), !verdict.suspected().isEmpty());
     }
 
-    /** Returns the nodes whose ports are tried now. These are more than the overdue nodes, because this node may be the isolated one. */
-    synchronized List<N> portsToTry(Peers<N> peers, long now) {
-        var overdue = unansweredSince.entrySet().stream()
-                .filter(since -> now - since.getValue() > OVERDUE_NANOS)
-                .map(Map.Entry::getKey)
-                .toList();
-        var pause = excused.containsAll(overdue) ? STARTING_NANOS : ACCEPTED_NANOS;
-        if (overdue.isEmpty() || now - portsTried > GAP_MAX_NANOS) ports.forget();
-        if (overdue.isEmpty() || haveAllAccepted && now - portsTried < pause) return List.of();
-        portsTried = now;
-        return peers.observed().stream()
-                .filter(node -> ports.isDue(node, delays.lastAnswer(node)))
-                .toList();
+    private boolean isAlert(long now) {
+        return now < alertUntil || !isCalm(running(now));
     }
 
-    synchronized void onHandshakes(Peers<N> peers, Map<N, Answer> tried) {
-        var answers = new HashMap<N, Answer>();
-        peers.observed().forEach(node -> answers.put(node, tried.getOrDefault(node, Answer.ACCEPTED)));
-        haveAllAccepted = answers.values().stream().allMatch(Answer.ACCEPTED::equals);
-        for (var node : ports.evaluate(answers, peers.unreachable, peers.others.size() + 1))
-            lost.putIfAbsent(node, answers.get(node) == Answer.REFUSED ? Loss.REFUSING : Loss.SILENT);
+    private boolean isCalm(long running) {
+        return !store.isLacking()
+                && !cluster.hasUnreachable()
+                && peers.values().stream().noneMatch(peer -> peer.link.isSuspect(running));
     }
 
-    /** Returns the nodes that were found lost since the last call. */
-    synchronized Map<N, Loss> takeLost() {
-        var taken = Map.copyOf(lost);
-        lost.clear();
-        return taken;
+    private List<Long> nodesWith(Predicate<Peer> condition) {
+        return peers.values().stream().filter(condition).map(peer -> peer.id).toList();
+    }
+
+    private long running(long now) {
+        return runningAtRound + Math.min(Math.max(0, now - roundAt), RUNNING_MILLIS_MAX);
+    }
+
+    private final class Peer {
+        private final long id;
+        private final PeerLink link;
+        private final Allowance withoutStore = new Allowance(settings.storeTolerance());
+        private DelayReport report = DelayReport.getDefaultInstance();
+        private long reportedAt = Long.MIN_VALUE / 2;
+
+        Peer(long id, long running) {
+            this.id = id;
+            this.link = new PeerLink(settings, running);
+        }
+
+        /** The last words of a process that has ended do not count. */
+        boolean isWitness(long now) {
+            return now - reportedAt <= REPORT_MILLIS && !link.isRefusing();
+        }
     }
 }

@@ -1,5 +1,9 @@
 package dev.parvi.runtime.watch;
 
+import dev.parvi.core.ownership.StoreMembership;
+import dev.parvi.protobuf.Eviction;
+import dev.parvi.runtime.membership.NodeMembership;
+import dev.parvi.runtime.watch.DelayProbes.Signal;
 import dev.parvi.runtime.watch.Handshakes.Answer;
 import dev.parvi.tasks.PeriodicTask;
 import java.io.IOException;
@@ -7,48 +11,62 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.cluster.Member;
 
 /** Runs the {@link FailureDetector} of a node. Checks of file locks and ports can block, so they have a thread; {@link DelayProbes} sends the messages. */
 public final class FailureWatch {
     static final Duration INTERVAL = Duration.ofMillis(200);
-    private static final Duration HANDSHAKE_MAX = Duration.ofMillis(300);
+    static final Duration HANDSHAKE_MAX = Duration.ofMillis(300);
 
-    private final FailureDetector<Long> detector;
+    private final FailureDetector detector;
     private final Departures departures;
     private final Handshakes handshakes;
-    private final Supplier<List<LocalNode>> crashes;
+    private final StoreMembership membership;
+    private final ActorRef probes;
 
-    private FailureWatch(ActorSystem system, String fromHost, Supplier<List<LocalNode>> crashes) {
-        this.detector =
-                new FailureDetector<>(FailureSettings.from(system.settings().config()));
+    /** @param fromHost the local address for connections, or an empty string */
+    public FailureWatch(ActorSystem system, NodeMembership inStore, String fromHost) {
+        var settings = FailureSettings.from(system.settings().config());
+        this.detector = new FailureDetector(inStore.id(), settings, now());
         this.departures = new Departures(system);
-        this.handshakes = new Handshakes(fromHost.isEmpty() ? null : new InetSocketAddress(fromHost, 0), HANDSHAKE_MAX);
-        this.crashes = crashes;
+        this.handshakes = Handshakes.from(fromHost, HANDSHAKE_MAX);
+        this.membership = inStore.membership();
+        PekkoShortcuts.takeOverResolver(system);
+        this.probes = DelayProbes.start(system, detector, membership);
+        inStore.watchWith(() -> detector.observations(now()), departures::remove);
+    }
+
+    /** Call it when this node has finished its start. */
+    public void onStarted() {
+        probes.tell(Signal.STARTED, ActorRef.noSender());
+    }
+
+    /** Returns the ids of the nodes that have been silent for too long, even if the store cannot record that. */
+    public List<Long> frozen() {
+        return detector.frozen(now());
     }
 
     /**
-     * Starts to observe the other nodes. File locks count while this node is still joining, because the node that would accept it may have crashed.
+     * Starts to check ports and file locks. File locks count while this node is still joining, because the node that would accept it may have crashed.
      *
-     * @param fromHost the local address for connections, or an empty string
-     * @param started completes when this node has finished its start
      * @param crashes returns each node of this machine whose process has ended, once and to a single caller
      */
-    public static PeriodicTask start(
-            ActorSystem system, String fromHost, CompletionStage<Void> started, Supplier<List<LocalNode>> crashes) {
-        var watch = new FailureWatch(system, fromHost, crashes);
-        DelayProbes.start(system, watch.detector, started);
-        return PeriodicTask.every(INTERVAL, "failure-detector", watch::check);
+    public PeriodicTask start(Supplier<List<LocalNode>> crashes) {
+        return PeriodicTask.every(INTERVAL, "failure-detector", () -> check(crashes));
     }
 
-    private void check() throws IOException {
+    private void check(Supplier<List<LocalNode>> crashes) throws IOException {
         if (!departures.isSelfKnown()) return;
         try {
-            crashes.get().forEach(crashed -> detector.onUnlocked(crashed.uid()));
-            detector.takeLost().forEach(departures::declare);
+            for (var crashed : departures.members(
+                    crashes.get().stream().map(LocalNode::uid).toList()))
+                membership.evict(Eviction.newBuilder()
+                        .setId(Departures.numberOf(crashed))
+                        .setAddress(crashed.address().toString())
+                        .setCause(Eviction.Cause.UNLOCKED)
+                        .build());
         } finally {
             // A data folder that cannot be read must not hide the loss of other machines.
             checkPorts();
@@ -56,20 +74,20 @@ public final class FailureWatch {
     }
 
     private void checkPorts() throws IOException {
+        var due = detector.portsToTry(now());
+        if (due.nodes().isEmpty()) return;
         var ports = new HashMap<Long, InetSocketAddress>();
-        for (var node : detector.portsToTry(departures.peers(), System.nanoTime()))
-            departures.member(node).ifPresent(member -> ports.put(node, port(member)));
-        if (ports.isEmpty()) return;
+        for (var member : departures.members(due.nodes()))
+            ports.put(Departures.numberOf(member), Handshakes.portOf(member.address()));
         var byPort = handshakes.with(ports.values());
         var answers = new HashMap<Long, Answer>();
         ports.forEach((node, port) -> answers.put(node, byPort.getOrDefault(port, Answer.NONE)));
-        detector.onHandshakes(departures.peers(), answers);
-        detector.takeLost().forEach(departures::declare);
+        detector.onHandshakes(answers, due.begun(), now());
+        if (answers.containsValue(Answer.REFUSED)) probes.tell(Signal.REPORT, ActorRef.noSender());
     }
 
-    private static InetSocketAddress port(Member member) {
-        var address = member.address();
-        return new InetSocketAddress(
-                address.getHost().orElseThrow(), address.getPort().orElseThrow());
+    /** Returns the milliseconds of a monotonic clock. */
+    static long now() {
+        return System.nanoTime() / 1_000_000;
     }
 }

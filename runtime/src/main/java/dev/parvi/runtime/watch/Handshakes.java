@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,16 @@ final class Handshakes {
     Handshakes(@Nullable InetSocketAddress from, Duration timeout) {
         this.from = from;
         this.timeout = timeout;
+    }
+
+    /** @param host the local address for connections, or an empty string */
+    static Handshakes from(String host, Duration timeout) {
+        return new Handshakes(host.isEmpty() ? null : new InetSocketAddress(host, 0), timeout);
+    }
+
+    static InetSocketAddress portOf(Address node) {
+        return new InetSocketAddress(
+                node.getHost().orElseThrow(), node.getPort().orElseThrow());
     }
 
     /** Connects to all ports at once, sends no data, and disconnects. Returns when all have answered or the timeout expires. */

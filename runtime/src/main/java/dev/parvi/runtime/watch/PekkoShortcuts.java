@@ -1,17 +1,19 @@
 package dev.parvi.runtime.watch;
 
+import java.time.Duration;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.ClusterEvent.MemberUp;
+import org.apache.pekko.cluster.ClusterEvent.LeaderChanged;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
+import scala.Option;
 
 /**
- * Changes three waiting times of Pekko, for which it has no public methods. A downing provider could delay the resolver, but Pekko refuses a node
+ * Changes when Pekko acts, for which it has no public methods. A downing provider could hold back the resolver, but Pekko refuses a node
  * with another provider than the cluster, so no rolling update could introduce it. {@code PekkoShortcutsIT} fails if a message loses its effect.
  */
 final class PekkoShortcuts {
@@ -19,6 +21,8 @@ final class PekkoShortcuts {
     static final String REPLICATOR = "/system/sharding/replicator";
 
     private static final String RESOLVER = "/system/cluster/core/daemon/downingProvider";
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private PekkoShortcuts() {}
 
@@ -29,11 +33,28 @@ final class PekkoShortcuts {
                         member.address(), member.uniqueAddress().longUid())));
     }
 
-    /** The resolver waits again after each {@code MemberUp}. Repeating this node's event changes nothing else. */
-    static void delayResolver(ActorSystem system) {
-        var self = Cluster.get(system).selfMember();
-        if (self.status().equals(MemberStatus.up()))
-            system.actorSelection(RESOLVER).tell(new MemberUp(self), ActorRef.noSender());
+    /**
+     * A resolver acts only on the node that it believes to be the leader. From now on, it learns of leaders only through {@link #letResolverDecide}.
+     * A timer that others reset would expire while the process is paused. Call it before the node joins.
+     */
+    static void takeOverResolver(ActorSystem system) {
+        var cluster = Cluster.get(system);
+        // The resolver may not exist yet, and answers only when it has subscribed.
+        var unused = system.actorSelection(RESOLVER)
+                .resolveOne(RETRY)
+                .whenCompleteAsync(
+                        (resolver, missing) -> {
+                            if (missing == null) cluster.unsubscribe(resolver, LeaderChanged.class);
+                            else
+                                system.scheduler()
+                                        .scheduleOnce(RETRY, () -> takeOverResolver(system), system.dispatcher());
+                        },
+                        Runnable::run);
+    }
+
+    static void letResolverDecide(ActorSystem system, boolean decides) {
+        var leader = decides ? Cluster.get(system).state().leader() : Option.<Address>empty();
+        system.actorSelection(RESOLVER).tell(new LeaderChanged(leader), ActorRef.noSender());
     }
 
     /** Each child of the replicator waits for the nodes to confirm one request. After a timeout, its coordinator asks the remaining nodes. */

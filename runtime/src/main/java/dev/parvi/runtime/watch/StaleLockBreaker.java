@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kills a process on this machine that the cluster has removed but that still blocks writes. A process that is frozen inside a transaction
- * holds the write lock of the shared file as long as it exists. A removed node would end itself if it could run.
+ * Kills a process on this machine that is frozen or removed, and blocks writes. A process that is frozen inside a transaction holds the write
+ * lock of the shared file as long as it exists, so the store cannot evict it.
  */
 public final class StaleLockBreaker {
     private static final Logger LOG = LoggerFactory.getLogger(StaleLockBreaker.class);
@@ -23,10 +23,13 @@ public final class StaleLockBreaker {
 
     private final Supplier<Duration> stalled;
     private final Supplier<List<LocalNode>> liveNodes;
+    private final Supplier<List<Long>> frozen;
     private final Cluster cluster;
     private final RemovalEvidence<Long> evidence;
 
-    private StaleLockBreaker(Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, Cluster cluster) {
+    private StaleLockBreaker(
+            Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, FailureWatch watch, Cluster cluster) {
+        this.frozen = watch::frozen;
         this.stalled = stalled;
         this.liveNodes = liveNodes;
         this.cluster = cluster;
@@ -40,14 +43,15 @@ public final class StaleLockBreaker {
      * @param liveNodes the nodes on this machine whose processes exist, including frozen ones
      */
     public static PeriodicTask start(
-            Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, ActorSystem system) {
-        var breaker = new StaleLockBreaker(stalled, liveNodes, Cluster.get(system));
+            Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, FailureWatch watch, ActorSystem system) {
+        var breaker = new StaleLockBreaker(stalled, liveNodes, watch, Cluster.get(system));
         return PeriodicTask.every(INTERVAL, "stale-lock-breaker", breaker::check);
     }
 
     private void check() {
         var state = cluster.state();
-        var removed = evidence.evaluate(uids(state.getMembers()), uids(state.getUnreachable()));
+        var removed = new HashSet<>(evidence.evaluate(uids(state.getMembers()), uids(state.getUnreachable())));
+        removed.addAll(frozen.get());
         if (removed.isEmpty() || stalled.get().compareTo(STALL_MAX) < 0) return;
         for (var node : liveNodes.get()) if (removed.contains(node.uid())) end(node);
     }
@@ -60,7 +64,7 @@ public final class StaleLockBreaker {
 
     private static void end(LocalNode node) {
         LOG.warn(
-                "Killing node {} (pid {}), which was removed from the cluster, still runs and may block writes",
+                "Killing node {} (pid {}), which has stopped answering, still runs and may block writes",
                 node.address(),
                 node.pid());
         ProcessHandle.of(node.pid()).ifPresent(ProcessHandle::destroyForcibly);

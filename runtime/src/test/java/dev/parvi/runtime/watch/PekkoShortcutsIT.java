@@ -54,6 +54,7 @@ class PekkoShortcutsIT {
     @BeforeEach
     void join() {
         systems.forEach(ClusterSharding::get);
+        systems.forEach(PekkoShortcuts::takeOverResolver);
         cluster.join(cluster.selfAddress());
         await().atMost(WITHIN).until(() -> Seniority.choosesSelf(cluster));
         systems.subList(1, 3).forEach(system -> Cluster.get(system).join(cluster.selfAddress()));
@@ -71,16 +72,18 @@ class PekkoShortcutsIT {
     }
 
     @Test
-    void the_resolver_removes_an_unreachable_node_only_when_it_is_no_longer_delayed() {
+    void the_resolver_removes_an_unreachable_node_only_when_it_may_decide() {
         PekkoShortcuts.markUnreachable(oldest, crashOne());
 
-        await().during(Duration.ofSeconds(8)).atMost(WITHIN).until(() -> {
-            systems.subList(0, 2).forEach(PekkoShortcuts::delayResolver);
-            return cluster.state().getUnreachable().size() == 1
-                    && Seniority.order(cluster).count() == 3;
-        });
+        await().during(Duration.ofSeconds(8))
+                .atMost(WITHIN)
+                .until(() -> cluster.state().getUnreachable().size() == 1
+                        && Seniority.order(cluster).count() == 3);
 
-        await().atMost(WITHIN).until(() -> cluster.state().members().size() == 2);
+        await().atMost(WITHIN).until(() -> {
+            systems.subList(0, 2).forEach(system -> PekkoShortcuts.letResolverDecide(system, true));
+            return cluster.state().members().size() == 2;
+        });
     }
 
     @Test

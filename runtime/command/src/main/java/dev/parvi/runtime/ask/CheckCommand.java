@@ -139,7 +139,8 @@ public final class CheckCommand implements Callable<Integer> {
         if (up < nodes) problems.add("Only " + up + " of " + nodes + " nodes are up and reachable.");
         // With an autoscaler, the settings have the greatest number of nodes.
         objects(status, "findings")
-                .filter(finding -> !text(finding, "code").equals("missing-nodes") || nodes == 0)
+                .filter(finding ->
+                        nodes == 0 || !List.of("missing-nodes", "removed-node").contains(text(finding, "code")))
                 .forEach(finding -> problems.add(text(finding, "what")));
         return status.build();
     }

@@ -51,9 +51,13 @@ final class LenientRoster {
     private StoredEvent withSelf(StoredEvent stored) {
         var kept = self;
         var roster = Roster.of(new Logs.Entry(log, stored.revision(), StoredEvents.require(stored)));
-        if (kept == null || roster.has(kept.getId())) return stored;
-        var event =
-                Logs.event(roster.list().toBuilder().addMembers(kept).build()).build();
+        if (kept == null) return stored;
+        var list = roster.list().toBuilder().clearEvictions();
+        roster.list().getEvictionsList().stream()
+                .filter(eviction -> eviction.getId() != kept.getId())
+                .forEach(list::addEvictions);
+        if (!roster.has(kept.getId())) list.addMembers(kept);
+        var event = Logs.event(list.build()).build();
         return new StoredEvent(
                 log,
                 stored.revision(),

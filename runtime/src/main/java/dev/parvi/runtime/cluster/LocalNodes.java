@@ -1,6 +1,6 @@
-package dev.parvi.runtime.watch;
+package dev.parvi.runtime.cluster;
 
-import dev.parvi.runtime.cluster.MemberDirectory;
+import dev.parvi.runtime.watch.LocalNode;
 import java.util.ArrayList;
 import java.util.List;
 
