@@ -10,9 +10,9 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AllDeadLetters;
@@ -53,8 +53,11 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     /** The commands that have waited for a failed load become dead letters within this time. */
     private static final Duration FAILURE_KEPT = Duration.ofSeconds(1);
 
+    /** The message of the store may name its file or server, so it is only in the log. */
+    private static final NotServing UNREAD = new NotServing("the entity could not be read from the store");
+
     private final Deadlines attempts;
-    private final Map<EntityName, NotServing> failedLoads = new HashMap<>();
+    private final Set<EntityName> failedLoads = new HashSet<>();
 
     private DeadLetterResponder(Deadlines attempts) {
         this.attempts = attempts;
@@ -155,17 +158,16 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     }
 
     private void onFailedLoad(FailedLoad load) {
-        var why = load.cause() instanceof NotServing refusal ? ": " + shortened(refusal.reason()) : "";
-        failedLoads.put(load.entity(), new NotServing("the entity could not be read from the store" + why));
+        failedLoads.add(load.entity());
         getTimers().startSingleTimer(load.entity(), load.entity(), FAILURE_KEPT);
     }
 
     private NotServing refusal(EntityCommand command) {
-        return failedLoads.getOrDefault(new EntityName(command.type().name(), command.id()), EntityMoves.REFUSAL);
+        return failedLoads.contains(new EntityName(command.type().name(), command.id())) ? UNREAD : EntityMoves.REFUSAL;
     }
 
     /** An entity publishes it before it stops. Pekko holds back its commands during the load, so it cannot answer them itself. */
-    record FailedLoad(EntityName entity, Throwable cause) {}
+    record FailedLoad(EntityName entity) {}
 
     private record Gone(String address) {}
 }

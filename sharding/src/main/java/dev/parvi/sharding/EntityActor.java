@@ -197,7 +197,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             getContext()
                     .getSystem()
                     .eventStream()
-                    .publish(new DeadLetterResponder.FailedLoad(new EntityName(type, id), cause));
+                    .publish(new DeadLetterResponder.FailedLoad(new EntityName(type, id)));
     }
 
     // Messages

@@ -82,18 +82,16 @@ class DeadLetterResponderTest {
     }
 
     @Test
-    void a_command_that_has_waited_for_a_failed_load_gets_the_reason_of_the_store() {
+    void a_command_that_has_waited_for_a_failed_load_learns_that_the_store_has_failed() {
         var direct = new CompletableFuture<CommandOutcome>();
         var waiting = new TimedCommand(command("unread", "Add", 1, "k"), System.nanoTime(), direct::complete);
 
-        SYSTEM.eventStream()
-                .publish(new DeadLetterResponder.FailedLoad(
-                        new EntityName("ledger", "unread"), new NotServing("no server answers")));
+        SYSTEM.eventStream().publish(new DeadLetterResponder.FailedLoad(new EntityName("ledger", "unread")));
         SYSTEM.deadLetters().tell(waiting, ActorRef.noSender());
 
         assertThat(direct.thenApply(outcome -> ((NotServing) outcome).reason()))
                 .succeedsWithin(SOON)
-                .isEqualTo("the entity could not be read from the store: no server answers");
+                .isEqualTo("the entity could not be read from the store");
     }
 
     @Test

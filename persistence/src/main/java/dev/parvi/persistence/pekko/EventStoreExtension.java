@@ -24,12 +24,15 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The event store of an actor system. It is opened from the system's configuration on first use, and closed after the last actor has
  * stopped. Throws {@link dev.parvi.persistence.UnusableStore} if the store cannot be opened, so use it early.
  */
 public final class EventStoreExtension implements Extension {
+    private static final Logger LOG = LoggerFactory.getLogger(EventStoreExtension.class);
     private static final Id ID = new Id();
 
     private final PersistenceSettings settings;
@@ -152,10 +155,11 @@ public final class EventStoreExtension implements Extension {
                 .or(() -> found.stream().findFirst());
     }
 
+    /** Clients get the result, and the message of the store may name its file or server. */
     private static NotServing toNotServing(Throwable failure) {
-        return failure instanceof NotServing already
-                ? already
-                : new NotServing("the lookup of an earlier outcome failed: " + failure.getMessage(), failure);
+        if (GeneratedKeySearch.TOO_OLD.equals(failure)) return GeneratedKeySearch.TOO_OLD;
+        LOG.warn("An earlier outcome could not be read from the store: {}", failure.toString());
+        return new NotServing("the lookup of an earlier outcome failed", failure);
     }
 
     private static final class Id extends AbstractExtensionId<EventStoreExtension> {

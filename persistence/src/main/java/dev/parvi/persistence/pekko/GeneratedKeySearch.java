@@ -24,8 +24,7 @@ public final class GeneratedKeySearch {
     private static final int EVENTS_MAX = 500_000;
 
     private static final int LATEST = 1_000;
-    private static final NotServing TOO_OLD =
-            new NotServing("this key is not among the latest " + EVENTS_MAX + " events");
+    static final NotServing TOO_OLD = new NotServing("this key is not among the latest " + EVENTS_MAX + " events");
 
     private final EventStore store;
     private final Function<String, CompletableFuture<Long>> findHead;
