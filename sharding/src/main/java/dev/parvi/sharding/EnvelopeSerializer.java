@@ -11,6 +11,7 @@ import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.ClockReading;
 import dev.parvi.protobuf.CommandBatch;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.CommandReply;
@@ -46,7 +47,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
     /** Converters for the messages that are not protobuf messages. */
     private final Map<Class<?>, Kind> kinds = Map.of(
             EntityCommand.class,
-            new Kind(COMMAND, message -> CommandEnvelopes.of((EntityCommand) message)),
+            new Kind(COMMAND, message -> toEnvelope((EntityCommand) message)),
             UnreadableCommand.class,
             new Kind(COMMAND, message -> toEnvelope((UnreadableCommand) message)),
             EntityReply.class,
@@ -126,7 +127,23 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
                 .build();
     }
 
-    private Object fromEnvelope(CommandEnvelope envelope) {
+    private CommandEnvelope toEnvelope(EntityCommand command) {
+        return CommandEnvelopes.builderOf(command).setSent(clock()).build();
+    }
+
+    private ClockReading.Builder clock() {
+        return ClockReading.newBuilder().setNode(system.uid()).setMillis(System.currentTimeMillis());
+    }
+
+    private long toLocal(long deadlineMillis, ClockReading sent) {
+        return ClockOffsets.ID.get(system).toLocal(deadlineMillis, sent, System.currentTimeMillis());
+    }
+
+    private Object fromEnvelope(CommandEnvelope sent) {
+        var deadline = toLocal(sent.getDeadlineMillis(), sent.getSent());
+        var envelope = deadline == sent.getDeadlineMillis()
+                ? sent
+                : sent.toBuilder().setDeadlineMillis(deadline).build();
         try {
             return CommandEnvelopes.open(envelope, EntityRegistry.ID.get(system)::find);
         } catch (InvalidProtocolBufferException unreadable) {
@@ -205,12 +222,12 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         return system.provider().getDefaultAddress().toString();
     }
 
-    private static MessageLite toProto(CallBatch batch) {
+    private MessageLite toProto(CallBatch batch) {
         var proto = CommandBatch.newBuilder();
         for (var item : batch.items()) {
             var added = CommandBatch.Item.newBuilder().setNumber(item.number()).setIsElsewhere(item.isElsewhere());
             if (item.message() instanceof EntityReply reply) added.setReply(toReply(reply));
-            else added.setCommand(CommandEnvelopes.of((EntityCommand) item.message()));
+            else added.setCommand(toEnvelope((EntityCommand) item.message()));
             proto.addItems(added);
         }
         return proto.build();
@@ -225,22 +242,23 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         return new CallBatch(items);
     }
 
-    private static MessageLite toProto(HeadWatch watch) {
+    private MessageLite toProto(HeadWatch watch) {
         return dev.parvi.protobuf.HeadWatch.newBuilder()
                 .setEntityType(watch.type())
                 .setEntityId(watch.id())
                 .setBeyond(watch.beyond())
                 .setDeadlineMillis(watch.deadlineMillis())
                 .setAwaitsEnd(watch.awaitsEnd())
+                .setSent(clock())
                 .build();
     }
 
-    private static HeadWatch fromProto(dev.parvi.protobuf.HeadWatch watch) {
+    private HeadWatch fromProto(dev.parvi.protobuf.HeadWatch watch) {
         return new HeadWatch(
                 watch.getEntityType(),
                 watch.getEntityId(),
                 watch.getBeyond(),
-                watch.getDeadlineMillis(),
+                toLocal(watch.getDeadlineMillis(), watch.getSent()),
                 watch.getAwaitsEnd());
     }
 

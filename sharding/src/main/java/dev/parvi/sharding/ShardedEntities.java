@@ -106,6 +106,7 @@ public final class ShardedEntities implements EntityClient {
                                 "slow-code-watch", () -> node.running().report(System.nanoTime())),
                         system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
+        ClockExchange.start(system);
         var started = new ShardedEntities(system, node, regions, attempts);
         started.routes.listen();
         return started;

@@ -22,6 +22,10 @@ public final class CommandEnvelopes {
     private CommandEnvelopes() {}
 
     public static CommandEnvelope of(EntityCommand command) {
+        return builderOf(command).build();
+    }
+
+    public static CommandEnvelope.Builder builderOf(EntityCommand command) {
         var envelope = CommandEnvelope.newBuilder()
                 .setEntityType(command.type().name())
                 .setEntityId(command.id())
@@ -44,13 +48,12 @@ public final class CommandEnvelopes {
             envelope.setExpectedRevision(command.expectedRevision());
         if (!command.origin().equals(Origin.UNKNOWN))
             envelope.setOrigin(command.origin().name());
-        return envelope.build();
+        return envelope;
     }
 
     /** Returns the form in which a timer stores its command. */
     public static ByteString ofTimer(EntityCommand command, long timeMillis, @Nullable CronTimes times) {
-        var envelope =
-                of(command).toBuilder().clearDeadlineMillis().clearKeyMillis().setNotBeforeMillis(timeMillis);
+        var envelope = builderOf(command).clearDeadlineMillis().clearKeyMillis().setNotBeforeMillis(timeMillis);
         if (times != null)
             envelope.setMethod(RECURRING)
                     .getRecurrenceBuilder()
