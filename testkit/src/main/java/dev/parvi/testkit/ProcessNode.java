@@ -73,9 +73,16 @@ public final class ProcessNode implements TestNode {
 
     /** The parameters of a node, kept for a restart. */
     private record Launch(
-            Jvm jvm, List<String> arguments, Map<String, String> environment, Path log, int port, int managementPort) {
+            List<String> launcher,
+            Jvm jvm,
+            List<String> arguments,
+            Map<String, String> environment,
+            Path log,
+            int port,
+            int managementPort) {
         ProcessNode start() throws IOException {
             var command = jvm.command();
+            command.addAll(0, launcher);
             if (Boolean.getBoolean(OWN_SESSIONS) && Files.isExecutable(Path.of(SETSID))) command.add(0, SETSID);
             command.addAll(
                     List.of(JavaCommands.PARVI, "run", "--port", "" + port, "--management-port", "" + managementPort));
@@ -109,7 +116,7 @@ public final class ProcessNode implements TestNode {
 
     /** Starts a node in the given JVM. Does not wait until it is ready. */
     public static ProcessNode start(Jvm jvm, Path data, List<String> arguments) {
-        return start(jvm, Map.of(), data, data, arguments);
+        return start(List.of(), jvm, Map.of(), data, data, arguments);
     }
 
     /**
@@ -119,11 +126,21 @@ public final class ProcessNode implements TestNode {
      */
     public static ProcessNode start(
             List<String> jvmOptions, Map<String, String> environment, Path data, Path logs, List<String> arguments) {
-        return start(Jvm.own(jvmOptions), environment, data, logs, arguments);
+        return start(List.of(), Jvm.own(jvmOptions), environment, data, logs, arguments);
     }
 
-    private static ProcessNode start(
-            Jvm jvm, Map<String, String> environment, Path data, Path logs, List<String> arguments) {
+    /**
+     * Starts a node through another program. Does not wait until it is ready.
+     *
+     * @param launcher the words before {@code java}, such as {@code nice}. The program must replace itself with the JVM
+     */
+    public static ProcessNode start(
+            List<String> launcher,
+            Jvm jvm,
+            Map<String, String> environment,
+            Path data,
+            Path logs,
+            List<String> arguments) {
         try {
             Files.createDirectories(data);
             var port = TestNode.freePort();
@@ -132,7 +149,8 @@ public final class ProcessNode implements TestNode {
             var all = new ArrayList<>(List.of("--stop-with-parent", "--data", data.toString()));
             all.addAll(List.of("--set", "parvi.node.formation.give-up-after=" + START_MAX.toSeconds() + "s"));
             all.addAll(arguments);
-            return new Launch(jvm, all, Map.copyOf(environment), log, port, managementPort).start();
+            return new Launch(List.copyOf(launcher), jvm, all, Map.copyOf(environment), log, port, managementPort)
+                    .start();
         } catch (IOException failure) {
             throw new UncheckedIOException("the node could not be started", failure);
         }

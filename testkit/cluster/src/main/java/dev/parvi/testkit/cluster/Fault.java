@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fault in a cluster, or its repair, as a value. {@link TestCluster#apply} executes it. Two faults with the same notation are equal.
  *
- * <p>Network faults affect only traffic between nodes. Clients and the store can always reach every node.
+ * <p>Except for {@link #cutStore}, network faults affect only traffic between nodes. Clients and the store can always reach every node.
  */
 public final class Fault {
     private static final int FLAPS_MAX = 1_000;
@@ -123,6 +123,16 @@ public final class Fault {
     /** Drops what one node sends to the other. The other direction works. */
     public static Fault cut(String from, String to) {
         return ofNetwork("cut " + from + " -> " + to, Set.of(new Link(from, to)));
+    }
+
+    /** Resets the connections that one node opens to the other, as a firewall does. Its messages are lost, and those of the other node arrive. */
+    public static Fault refuse(String from, String to) {
+        return ofPackets("refuse " + from + " -> " + to, new Link(from, to), LoopbackNetwork::refuse);
+    }
+
+    /** Drops what the node sends to the store, also after a restart, until the network is {@link #heal healed}. Other nodes keep the store. */
+    public static Fault cutStore(String node) {
+        return new Fault("cut " + node + " -> database", Needs.STORE_LINKS, cluster -> cluster.cutStore(node), heal());
     }
 
     /** Cuts all traffic between two nodes, while a third can reach both, so that the nodes have different views of the cluster. */

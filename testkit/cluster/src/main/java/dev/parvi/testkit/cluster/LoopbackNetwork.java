@@ -12,30 +12,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Injects network faults between the nodes of one cluster. Each node has its own address in {@code 127.0.0.0/8}, and one chain of {@code
  * iptables} rules drops packets between two addresses or sends them to a {@link PacketQueue}. Clients and the store are not
  * affected, so that they can still reach an outdated owner, which is the dangerous case.
- *
- * <p>The name of a chain contains the process id, so that the next cluster removes the chains of processes that have ended.
  */
 final class LoopbackNetwork implements NodeNetwork {
-    private static final Pattern CHAIN = Pattern.compile("-N (PARVI-(\\d+)-\\d+)");
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
     private static final int SUBNETS = 250;
 
     private final String subnet;
-    private final String chain;
-    private boolean hasChain;
+    private final RuleChain rules = new RuleChain(RuleChain.Hook.INPUT);
     private @Nullable PacketQueue queue;
 
-    private LoopbackNetwork(String subnet, String chain) {
+    private LoopbackNetwork(String subnet) {
         this.subnet = subnet;
-        this.chain = chain;
     }
 
     /** Chooses an address range that other processes rarely use and that no other cluster of this process has. */
@@ -43,7 +36,7 @@ final class LoopbackNetwork implements NodeNetwork {
         var pid = ProcessHandle.current().pid();
         var number = CLUSTERS.incrementAndGet();
         var subnet = "127." + (1 + pid % SUBNETS) + '.' + (1 + (pid / SUBNETS + number) % SUBNETS) + '.';
-        return new LoopbackNetwork(isLinux() ? subnet : "", "PARVI-" + pid + '-' + number);
+        return new LoopbackNetwork(isLinux() ? subnet : "");
     }
 
     private static boolean isLinux() {
@@ -53,23 +46,17 @@ final class LoopbackNetwork implements NodeNetwork {
     /** Returns what this machine lacks for network faults, or an empty string. */
     static String missing() {
         if (!isLinux()) return "Linux";
-        return tried("-L", "INPUT", "-n") ? "" : "root and iptables";
+        return RuleChain.isAvailable() ? "" : "root and iptables";
     }
 
     /** Returns what this machine lacks for faults that delay or change packets, or an empty string. */
     static String missingForPackets() {
         var missing = missing();
         if (!missing.isEmpty()) return missing;
-        // No rule refers to this chain, so it receives no packets.
-        var trial = "PARVI-" + ProcessHandle.current().pid() + '-' + CLUSTERS.incrementAndGet();
         try (var queue = PacketQueue.open()) {
-            tried("-N", trial);
-            return tried(queued("-A", trial, queue, List.of())) ? "" : "NFQUEUE in iptables";
+            return RuleChain.accepts(queued(queue)) ? "" : "NFQUEUE in iptables";
         } catch (IllegalStateException | LinkageError absent) {
             return "NFQUEUE in the kernel (" + absent.getMessage() + ')';
-        } finally {
-            tried("-F", trial);
-            tried("-X", trial);
         }
     }
 
@@ -80,15 +67,20 @@ final class LoopbackNetwork implements NodeNetwork {
 
     @Override
     public void cut(Collection<Link> links) {
-        begin();
-        for (var link : links) change(dropped("-I", link, List.of()));
+        for (var link : links) rules.prepend(dropped(link, List.of()));
     }
 
     @Override
     public void lose(Link link, double share) {
-        begin();
         var random = List.of("-m", "statistic", "--mode", "random", "--probability", String.valueOf(share));
-        change(dropped("-I", link, random));
+        rules.prepend(dropped(link, random));
+    }
+
+    /** Resets the connections that the first node opens. Nodes send data only on their own connections, and only acknowledgements on the others. */
+    void refuse(Link link) {
+        var reset = List.of("-j", "REJECT", "--reject-with", "tcp-reset");
+        rules.prepend(joined(match(link), List.of("-p", "tcp", "--syn"), reset));
+        rules.prepend(joined(match(link), List.of("-p", "tcp", "--tcp-flags", "PSH", "PSH"), reset));
     }
 
     /** Delays packets of this link by a random time between the limits, in their order. */
@@ -107,9 +99,8 @@ final class LoopbackNetwork implements NodeNetwork {
     }
 
     private void treat(Link link, UnaryOperator<Treatment> change) {
-        begin();
         if (queue == null) queue = PacketQueue.open();
-        if (queue.treat(route(link), change)) change(queued("-A", chain, queue, match(link)));
+        if (queue.treat(route(link), change)) rules.append(joined(match(link), queued(queue)));
     }
 
     /** Returns the number of packets that were lost because the queue was full. */
@@ -119,27 +110,27 @@ final class LoopbackNetwork implements NodeNetwork {
 
     @Override
     public void mend(Collection<Link> links) {
-        if (hasChain) for (var link : links) tried(dropped("-D", link, List.of()));
+        for (var link : links) rules.delete(dropped(link, List.of()));
     }
 
     /** These rules come first in the chain, because packets that return from a queue continue with the rule after it. */
-    private String[] dropped(String change, Link link, List<String> more) {
-        var rule = new ArrayList<>(List.of(change, chain));
-        rule.addAll(match(link));
-        rule.addAll(more);
-        rule.addAll(List.of("-j", "DROP"));
-        return rule.toArray(String[]::new);
+    private List<String> dropped(Link link, List<String> more) {
+        return joined(match(link), more, List.of("-j", "DROP"));
     }
 
     /**
      * {@code --queue-bypass} lets packets pass if no process serves the queue, so that the rules of a killed test do not cut off nodes of
      * another one.
      */
-    private static String[] queued(String change, String chain, PacketQueue queue, List<String> match) {
-        var rule = new ArrayList<>(List.of(change, chain));
-        rule.addAll(match);
-        rule.addAll(List.of("-j", "NFQUEUE", "--queue-num", "" + queue.number(), "--queue-bypass"));
-        return rule.toArray(String[]::new);
+    private static List<String> queued(PacketQueue queue) {
+        return List.of("-j", "NFQUEUE", "--queue-num", "" + queue.number(), "--queue-bypass");
+    }
+
+    @SafeVarargs
+    private static List<String> joined(List<String>... parts) {
+        var rule = new ArrayList<String>();
+        for (var part : parts) rule.addAll(part);
+        return rule;
     }
 
     private List<String> match(Link link) {
@@ -161,49 +152,13 @@ final class LoopbackNetwork implements NodeNetwork {
     @Override
     public void heal() {
         if (queue != null) queue.clear();
-        if (hasChain) change("-F", chain);
+        rules.clear();
     }
 
     @Override
     public void close() {
-        if (hasChain) remove(chain);
-        hasChain = false;
+        rules.close();
         if (queue != null) queue.close();
         queue = null;
-    }
-
-    private void begin() {
-        if (hasChain) return;
-        removeLeftovers();
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        change("-N", chain);
-        hasChain = true;
-        change("-I", "INPUT", "-i", "lo", "-j", chain);
-    }
-
-    /** Removes chains of test processes that were killed. */
-    private static void removeLeftovers() {
-        var chains = CHAIN.matcher(SystemCommand.run(iptables("-S")));
-        while (chains.find())
-            if (ProcessHandle.of(Long.parseLong(chains.group(2))).isEmpty()) remove(chains.group(1));
-    }
-
-    private static void remove(String chain) {
-        tried("-D", "INPUT", "-i", "lo", "-j", chain);
-        tried("-F", chain);
-        tried("-X", chain);
-    }
-
-    private static void change(String... arguments) {
-        SystemCommand.run(iptables(arguments));
-    }
-
-    /** Returns whether the command succeeded. Removing a rule that does not exist is not an error. */
-    private static boolean tried(String... arguments) {
-        return SystemCommand.succeeds(iptables(arguments));
-    }
-
-    private static String[] iptables(String... arguments) {
-        return Stream.concat(Stream.of("iptables", "-w"), Stream.of(arguments)).toArray(String[]::new);
     }
 }

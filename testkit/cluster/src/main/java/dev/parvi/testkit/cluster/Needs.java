@@ -17,7 +17,9 @@ public enum Needs {
     /** Root on Linux with {@code nbdfuse}, FUSE and loop devices. The cluster must be started with this requirement. */
     DISK,
     /** Libfaketime. The cluster must be started with this requirement. */
-    CLOCK;
+    CLOCK,
+    /** As {@link #NETWORK}, with {@code setpriv}, and with PostgreSQL or Cassandra. The cluster must be started with this requirement. */
+    STORE_LINKS;
 
     /** Whether such faults work for nodes in one JVM, on any machine. */
     boolean isMetInOneJvm() {
@@ -34,6 +36,7 @@ public enum Needs {
             case CPU -> CpuQuota.create().missing();
             case DISK -> DiskMount.missing();
             case CLOCK -> NodeClocks.missing();
+            case STORE_LINKS -> StoreLinks.missing();
         };
     }
 }

@@ -32,6 +32,10 @@ final class NodeArguments {
     /** Returns the current arguments, and records that the node has them. */
     List<String> forStartOf(String node) {
         outdated.remove(node);
+        return current();
+    }
+
+    List<String> current() {
         var arguments = new ArrayList<>(initial);
         arguments.addAll(StoreTables.arguments(changed));
         return arguments;

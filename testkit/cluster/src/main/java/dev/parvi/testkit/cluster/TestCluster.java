@@ -41,6 +41,7 @@ public final class TestCluster implements AutoCloseable {
     private final @Nullable StoreServer store;
     private final @Nullable DiskMount disk;
     private final @Nullable NodeClocks clocks;
+    private final @Nullable StoreLinks storeLinks;
     private volatile Map<String, TestNode> nodes = Map.of();
 
     private TestCluster(
@@ -52,6 +53,7 @@ public final class TestCluster implements AutoCloseable {
         this.store = store;
         this.disk = needs.contains(Needs.DISK) ? DiskMount.on(dataIn(folder)) : null;
         this.clocks = needs.contains(Needs.CLOCK) ? new NodeClocks(folder) : null;
+        this.storeLinks = needs.contains(Needs.STORE_LINKS) ? new StoreLinks() : null;
     }
 
     /**
@@ -158,8 +160,14 @@ public final class TestCluster implements AutoCloseable {
         if (oneJvm != null) return oneJvm.start(name, arguments.forStartOf(name));
         var data = disk == null ? folder : disk.folder();
         var environment = clocks == null ? Map.<String, String>of() : clocks.environmentOf(name);
+        var launcher = storeLinks == null ? List.<String>of() : storeLinks.launcherOf(name);
         return ProcessNode.start(
-                ProcessNode.SMALL_JVM, environment, data, folder, arguments.forStartOf(name, loopback.hostOf(name)));
+                launcher,
+                ProcessNode.Jvm.own(ProcessNode.SMALL_JVM),
+                environment,
+                data,
+                folder,
+                arguments.forStartOf(name, loopback.hostOf(name)));
     }
 
     /** Returns the folder for the data of nodes with their own disk. It exists until the cluster is closed. */
@@ -266,6 +274,7 @@ public final class TestCluster implements AutoCloseable {
 
     private void closeProcesses() {
         loopback.close();
+        if (storeLinks != null) storeLinks.close();
         nodes.values().forEach(TestNode::close);
         cpu.close();
         if (clocks != null) clocks.close();
@@ -333,8 +342,17 @@ public final class TestCluster implements AutoCloseable {
         action.accept(loopback, link);
     }
 
+    void cutStore(String name) {
+        node(name);
+        if (storeLinks == null)
+            throw new IllegalStateException(
+                    "this cluster was not started for cuts of the store: add Needs.STORE_LINKS");
+        storeLinks.cut(name, arguments.current());
+    }
+
     void heal() {
         network.heal();
+        if (storeLinks != null) storeLinks.heal();
         var lost = loopback.overflowed();
         if (lost > 0) note(lost + " packets were lost so far because the queue was full");
     }

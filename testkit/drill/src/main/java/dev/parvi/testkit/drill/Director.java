@@ -7,6 +7,7 @@ import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -38,7 +38,7 @@ final class Director {
     private final List<String> names;
     private final DrillLog log;
     private final DrillOperator operator;
-    private final Consumer<String> onFrozen;
+    private final Workload workload;
     private final Set<String> down = ConcurrentHashMap.newKeySet();
 
     /** The repairs of the faults that are active. */
@@ -56,15 +56,12 @@ final class Director {
     private volatile boolean isInEpisode;
     private volatile Duration calmAt = Duration.ZERO;
 
-    /**
-     * @param onFrozen receives the name of a node after it is frozen, and again before it is thawed
-     */
-    Director(TestCluster cluster, int count, DrillLog log, DrillOperator operator, Consumer<String> onFrozen) {
+    Director(TestCluster cluster, int count, DrillLog log, DrillOperator operator, Workload workload) {
         this.operator = operator;
         this.cluster = cluster;
         this.names = TestCluster.names(count);
         this.log = log;
-        this.onFrozen = onFrozen;
+        this.workload = workload;
     }
 
     /** Ends the drill early. Waiting methods return soon afterwards. */
@@ -108,10 +105,22 @@ final class Director {
             late = max(late, log.elapsed().minus(step.at()));
             if (step instanceof Episode.FaultStep failing) apply(failing.fault());
             else if (step instanceof Episode.TaskStep planned) perform(planned.task(), planned.seed());
+            else if (step instanceof Episode.ServiceCheck check) checkService(episode.kind(), check.sick());
         }
         calmAt = log.elapsed().plus(AFTERMATH);
         isInEpisode = false;
         broken = broken.plus(log.elapsed().minus(begun));
+    }
+
+    private void checkService(FaultKind kind, List<String> sick) throws InterruptedException {
+        var begun = log.elapsed();
+        var longest = Duration.ZERO;
+        while (log.elapsed().minus(begun).compareTo(LastingFault.OBSERVED) < 0) {
+            if (!waitUntil(log.elapsed().plus(POLL_INTERVAL), false)) return;
+            var waited = List.of(workload.tally().currentWait(), log.elapsed().minus(begun));
+            longest = max(longest, Collections.min(waited));
+        }
+        failures.addAll(LastingFault.violations(kind, sick, down, longest));
     }
 
     /** Returns the total time with faults, from the first fault of each episode to its last repair. */
@@ -267,7 +276,7 @@ final class Director {
                 judgeExit(added, cluster.node(added).exitCode());
         var thawed = nodeOf(Fault::thaw, fault);
         if (thawed.isPresent()) {
-            onFrozen.accept(thawed.get());
+            workload.sendBurst(thawed.get());
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         log.fault(fault.toString());
@@ -285,7 +294,7 @@ final class Director {
         }
         if (exhausted.isPresent()) awaitFullHeap(exhausted.get());
         if (fault.equals(Fault.startStore())) noteReady("store", "the store", begun);
-        nodeOf(Fault::freeze, fault).ifPresent(onFrozen);
+        nodeOf(Fault::freeze, fault).ifPresent(workload::sendBurst);
         if (fault.equals(Fault.failDisk())) hasFailedDisk = true;
         if (fault.equals(Fault.mendDisk())) hasFailedDisk = false;
         undos.remove(fault);

@@ -135,7 +135,7 @@ final class Drill {
 
     /** Returns what this machine or plan lacks for such faults, or an empty string. */
     private String missing(Needs needs) {
-        if (needs == Needs.STORE && plan.server() == null)
+        if ((needs == Needs.STORE || needs == Needs.STORE_LINKS) && plan.server() == null)
             return "a server that the drill starts, with --store postgres or --store cassandra";
         if (needs == Needs.DISK && !plan.hasFileOfItsOwn()) return "the embedded store, without --store";
         return needs.missing();
@@ -185,7 +185,7 @@ final class Drill {
             var nodes = new NodeChoice(cluster, plan.scheme());
             var workload = new Workload(plan, history, nodes, tally, new Sender(client));
             var operator = new DrillOperator(cluster, server, config, workload, log);
-            var running = new Director(cluster, plan.nodes(), log, operator, workload::sendBurst);
+            var running = new Director(cluster, plan.nodes(), log, operator, workload);
             director = running;
             if (isStopped) running.stop();
             var ticker = ticker(log, cluster, workload, running);

@@ -24,6 +24,13 @@ record Episode(FaultKind kind, List<Step> steps) {
     record FaultStep(Duration at, Fault fault) implements Step {}
 
     /**
+     * Checks, while a fault lasts, that all entities are served.
+     *
+     * @param sick the nodes that have the fault, of which one may end
+     */
+    record ServiceCheck(Duration at, List<String> sick) implements Step {}
+
+    /**
      * A task of the operator.
      *
      * @param seed determines its choices, such as the entities to delete

@@ -56,7 +56,15 @@ enum FaultKind {
     DELETE("entities are deleted while clients use them", 1, Needs.NODES, script -> performed(script, Task.DELETE)),
     RELEASE("nodes restart with a higher version, one after the other", 2, Needs.NODES, FaultKind::released),
     SERVER_LOSS("one of the store's three servers is killed", 1, Needs.STORE, FaultKind::serverLoss),
-    SERVER_FREEZE("one of the store's three servers is frozen", 1, Needs.STORE, FaultKind::serverFrozen);
+    SERVER_FREEZE("one of the store's three servers is frozen", 1, Needs.STORE, FaultKind::serverFrozen),
+    LASTING_LINK("a link stays broken, and all entities must be served", 2, Needs.NETWORK, FaultKind::lastingLink),
+    LASTING_LOSS(
+            "a node keeps losing packets, and all entities must be served", 3, Needs.NETWORK, FaultKind::lastingLoss),
+    LASTING_STORE(
+            "a node stays without the store, and all entities must be served",
+            2,
+            Needs.STORE_LINKS,
+            FaultKind::lastingStore);
 
     private final String description;
     private final int nodesMin;
@@ -90,6 +98,10 @@ enum FaultKind {
         return this == SERVER_LOSS || this == SERVER_FREEZE;
     }
 
+    private boolean needsServer() {
+        return needs == Needs.STORE || needs == Needs.STORE_LINKS;
+    }
+
     /** Returns whether a cluster of this size is large enough. */
     boolean fits(int nodes) {
         return nodes >= nodesMin;
@@ -106,7 +118,7 @@ enum FaultKind {
                 nodesMin > 1 ? "; " + nodesMin + " nodes or more" : "",
                 needsRing()
                         ? "; with --store cassandra --servers 3"
-                        : needs == Needs.STORE ? "; with --store postgres or --store cassandra" : "",
+                        : needsServer() ? "; with --store postgres or --store cassandra" : "",
                 missing.isEmpty() ? "" : "; not available here: requires " + missing);
     }
 
@@ -119,7 +131,7 @@ enum FaultKind {
                 object.writeStringField("name", kind.option());
                 object.writeStringField("description", kind.description);
                 object.writeNumberField("nodesMin", kind.nodesMin);
-                object.writeBooleanField("needsServer", kind.needs == Needs.STORE);
+                object.writeBooleanField("needsServer", kind.needsServer());
                 object.writeBooleanField("needsRing", kind.needsRing());
                 object.writeStringField("missing", kind.needs.missing());
                 object.writeEndObject();
@@ -326,6 +338,30 @@ enum FaultKind {
         script.pause(10, 30);
         script.then(Fault.thawStore());
         script.pause(3, 5);
+    }
+
+    private static void lastingLink(Script script) {
+        var ends = script.names().subList(0, 2);
+        script.then(Fault.cut(ends.get(0), ends.get(1)));
+        script.checkService(ends);
+        script.then(Fault.heal());
+    }
+
+    private static void lastingLoss(Script script) {
+        var name = script.names().get(0);
+        var share = (20 + script.random().nextInt(31)) / 100.0;
+        for (var other : script.names().subList(1, script.names().size())) {
+            script.then(Fault.lose(name, other, share));
+            script.then(Fault.lose(other, name, share));
+        }
+        script.checkService(List.of(name));
+        script.then(Fault.heal());
+    }
+
+    private static void lastingStore(Script script) {
+        script.then(Fault.cutStore(script.names().get(0)));
+        script.checkService(script.names().subList(0, 1));
+        script.then(Fault.heal());
     }
 
     private static void performed(Script script, Task task) {

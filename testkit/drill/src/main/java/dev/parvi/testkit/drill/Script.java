@@ -46,6 +46,13 @@ final class Script {
         steps.add(new Episode.TaskStep(now, task, random.nextLong()));
     }
 
+    /** Lets the fault of these nodes last until the others should serve, and checks that they do. */
+    void checkService(List<String> sick) {
+        now = now.plus(LastingFault.SERVED_WITHIN);
+        steps.add(new Episode.ServiceCheck(now, List.copyOf(sick)));
+        now = now.plus(LastingFault.OBSERVED);
+    }
+
     void restart(List<String> nodes) {
         then(Fault.restart(nodes.toArray(String[]::new)));
         now = now.plus(NODE_STARTS);

@@ -99,7 +99,10 @@ class ScheduleTest {
                         FaultKind.STORE_OUTAGE,
                         FaultKind.STORE_FREEZE,
                         FaultKind.SERVER_LOSS,
-                        FaultKind.SERVER_FREEZE);
+                        FaultKind.SERVER_FREEZE,
+                        FaultKind.LASTING_LINK,
+                        FaultKind.LASTING_LOSS,
+                        FaultKind.LASTING_STORE);
         assertThat(skipped(
                         2,
                         EnumSet.of(
@@ -110,7 +113,13 @@ class ScheduleTest {
                                 Needs.CLOCK,
                                 Needs.PACKETS,
                                 Needs.STORE)))
-                .containsExactly(FaultKind.APART, FaultKind.ONE_WAY, FaultKind.LOSS, FaultKind.FLAP);
+                .containsExactly(
+                        FaultKind.APART,
+                        FaultKind.ONE_WAY,
+                        FaultKind.LOSS,
+                        FaultKind.FLAP,
+                        FaultKind.LASTING_LINK,
+                        FaultKind.LASTING_STORE);
         assertThat(skipped(4, EnumSet.complementOf(EnumSet.of(Needs.PACKETS))))
                 .containsExactly(FaultKind.DELAY, FaultKind.REORDER, FaultKind.CORRUPT);
         assertThat(skipped(3, ALL)).isEmpty();
