@@ -31,15 +31,17 @@ final class ClockAndHeapScenario {
     @Tag("faults")
     @Test
     @ClusterTest(nodes = 2, needs = Needs.CLOCK)
-    void wrong_clocks_lose_nothing(TestCluster cluster) throws IOException {
+    void wrong_clocks_lose_nothing_and_refuse_nothing(TestCluster cluster) throws IOException {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore();
         cluster.apply(Fault.jumpClock("A", Duration.ofHours(1)));
         awaitAhead(cluster.node("A"), driver, 59);
+        requireService(cluster, driver);
         cluster.apply(Fault.driftClock("B", 3));
         awaitMore();
         cluster.apply(Fault.jumpClock("A", Duration.ofHours(-2)));
         awaitAhead(cluster.node("A"), driver, -59);
+        requireService(cluster, driver);
         cluster.apply(Fault.setClockRight("A"));
         cluster.apply(Fault.setClockRight("B"));
         awaitMore();
@@ -62,6 +64,11 @@ final class ClockAndHeapScenario {
         awaitMore();
         driver.close();
         judge("full heap", driver, cluster.node("B"));
+    }
+
+    /** Each node owns some entities, so one of them gets deadlines that have passed by its own clock. */
+    private static void requireService(TestCluster cluster, Driver driver) throws IOException {
+        for (var node : cluster.nodes()) assertThat(driver.revisions(node)).hasSize(ENTITIES);
     }
 
     private void awaitMore() {

@@ -12,6 +12,8 @@ import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestSettings;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -89,27 +91,21 @@ final class StayingUpScenario {
         });
     }
 
-    @Test
-    @ClusterTest(nodes = 2, needs = Needs.CLOCK)
-    void a_wrong_time_of_day_refuses_no_command(TestCluster cluster) {
-        for (var jump : List.of(Duration.ofSeconds(90), Duration.ofHours(-1))) {
-            cluster.apply(Fault.jumpClock("A", jump));
-            await().atMost(WAIT_MAX)
-                    .during(Duration.ofSeconds(4))
-                    .pollInSameThread()
-                    .until(() -> serves(cluster.node("A")) && serves(cluster.node("B")));
-        }
-    }
-
     private void underLoad(TestCluster cluster, Runnable faults) throws IOException {
         awaitService(cluster, running(cluster));
         try (var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history)) {
+            awaitCommands();
             faults.run();
+            awaitCommands();
             driver.close();
             assertThat(history.violations(driver.revisions(NodeApi.anyOf(cluster.nodes()))))
                     .isEmpty();
         }
-        assertThat(history.size()).isGreaterThan(ENTITIES);
+    }
+
+    private void awaitCommands() {
+        var enough = history.size() + ENTITIES;
+        await().atMost(WAIT_MAX).until(() -> history.size() >= enough);
     }
 
     private static void refuseForAMoment(TestCluster cluster) {
@@ -156,15 +152,14 @@ final class StayingUpScenario {
         print(faults.get(0).toString(), begun);
         for (var survivor : survivors) {
             var node = cluster.node(survivor);
-            assertThat(node.logged()).contains(cause, "its entities move");
+            assertThat(logOf(node)).contains(cause, "its entities move");
             assertThat(NodeApi.of(node).management("/status").path("findings").toString())
                     .contains("removed-node", cause);
         }
 
-        var logged = cluster.node(name).logged().length();
-        var restart = CompletableFuture.runAsync(() -> cluster.apply(Fault.restart(name)));
-        await().atMost(WAIT_MAX)
-                .until(() -> isWaiting(cluster.node(name).logged().substring(logged)));
+        var logged = logOf(cluster.node(name)).length();
+        var restart = CompletableFuture.runAsync(() -> supervise(cluster, name));
+        await().atMost(WAIT_MAX).until(() -> isWaiting(logOf(cluster.node(name)).substring(logged)));
         requireSteady(cluster, survivors);
         assertThat(restart).isNotDone();
         cluster.apply(Fault.heal());
@@ -172,8 +167,24 @@ final class StayingUpScenario {
         assertThat(running(cluster)).isEqualTo(all);
     }
 
+    /** A node ends if it cannot open its store. */
+    private static void supervise(TestCluster cluster, String name) {
+        await().atMost(WAIT_MAX)
+                .pollInSameThread()
+                .ignoreException(TestNode.NotStarted.class)
+                .untilAsserted(() -> cluster.apply(Fault.restart(name)));
+    }
+
     private static boolean isWaiting(String log) {
-        return log.contains("it joins when") || log.contains("joins when it has") || log.contains("opens its store");
+        return log.contains("joins when it") || log.contains("opens its store") || log.contains("parvi: ");
+    }
+
+    private static String logOf(TestNode node) {
+        try {
+            return Files.readString(node.log());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private static void requireSteady(TestCluster cluster, List<String> members) {

@@ -14,7 +14,7 @@ final class ShutdownFailures {
             CoordinatedShutdown.clusterDowningReason(),
             StartFailure.of(
                     StartFailure.Exit.REMOVED,
-                    "The cluster continues without this node: it was slow or unreachable for too long, was on the smaller side of a partition,"
+                    "The cluster continues without this node: it was slow, unreachable or without the store for too long,"
                             + " or other nodes or an import have taken its place in the store."),
             CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
             StartFailure.of(

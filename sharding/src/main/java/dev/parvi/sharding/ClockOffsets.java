@@ -35,7 +35,8 @@ final class ClockOffsets implements Extension {
         if (sent.getNode() == 0) return deadlineMillis;
         long offset = offsets.getOrDefault(sent.getNode(), 0L);
         if (Math.abs(nowMillis - sent.getMillis() - offset) > PLAUSIBLE_MILLIS) measure.accept(sent.getNode());
-        return deadlineMillis + offset;
+        // Whatever has happened to the clocks, the message was sent before now.
+        return deadlineMillis + Math.min(offset, nowMillis - sent.getMillis() + PLAUSIBLE_MILLIS);
     }
 
     /** The node has read its clock between the two local times. Of the possible offsets, the lowest one lets no command live too long. */

@@ -70,6 +70,11 @@ final class ClockOffsetsTest {
     }
 
     @Test
+    void a_clock_that_has_just_jumped_ahead_extends_no_deadline() {
+        assertThat(offsets.toLocal(NOW + 35_000, reading(NOW + 30_000), NOW)).isBetween(NOW + 5_000, NOW + 5_250);
+    }
+
+    @Test
     void the_deadline_of_an_earlier_release_stays() {
         assertThat(offsets.toLocal(NOW, ClockReading.getDefaultInstance(), NOW)).isEqualTo(NOW);
         assertThat(asked).isEmpty();

@@ -43,19 +43,17 @@ final class RollCall {
         this.self = self;
     }
 
-    void observe(Observations current, Roster roster, Tick now) {
+    void observe(Observations current, Roster roster) {
         observed = current;
         members = current.members().stream()
                 .filter(node -> roster.evictionOf(node.getId()).isEmpty() && !unrecorded.containsKey(node.getId()))
                 .toList();
         own = Judgement.of(members, current.reports());
-        if (own.isProven()) own.evictions().forEach(eviction -> onProven(eviction, now));
+        if (own.isProven()) own.evictions().forEach(this::onProven);
     }
 
-    void onProven(Eviction eviction, Tick now) {
-        unrecorded.putIfAbsent(
-                eviction.getId(),
-                eviction.toBuilder().setTimeMillis(now.millis()).build());
+    void onProven(Eviction eviction) {
+        unrecorded.putIfAbsent(eviction.getId(), eviction);
     }
 
     /** @param pauseMillis the time since the previous read that has succeeded */

@@ -9,14 +9,12 @@ import dev.parvi.protobuf.StoreMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The processes that may write to a store, as of one event of their log.
@@ -104,15 +102,12 @@ public record Roster(long revision, MemberList list) {
         return next(without(List.of(id)).list.toBuilder().setChallenged(list.getChallenged()));
     }
 
-    /** The member takes the place of an evicted node: the one with its address, or else the earliest. */
+    /** The member takes the place of an evicted node that had its address, and of all whose cluster had no more members than there are now. */
     Roster with(StoreMember member) {
         var joined = list.toBuilder().clearChallenged().addMembers(member);
-        IntStream.range(0, list.getEvictionsCount())
-                .filter(each -> !list.getEvictions(each).getIsReplaced())
-                .boxed()
-                .min(Comparator.comparing(
-                        each -> !list.getEvictions(each).getAddress().equals(member.getAddress())))
-                .ifPresent(each -> joined.getEvictionsBuilder(each).setIsReplaced(true));
+        for (var eviction : joined.getEvictionsBuilderList())
+            if (eviction.getAddress().equals(member.getAddress())
+                    || eviction.getClusterSize() <= joined.getMembersCount()) eviction.setIsReplaced(true);
         return next(joined);
     }
 
@@ -138,7 +133,12 @@ public record Roster(long revision, MemberList list) {
                 .clearRollCall()
                 .clearEvictions()
                 .addAllEvictions(earlier.subList(Math.max(0, earlier.size() - EVICTIONS_KEPT), earlier.size()));
-        evictions.forEach(eviction -> closed.addEvictions(eviction.toBuilder().setTimeMillis(nowMillis)));
+        var remaining = ids().stream()
+                .filter(id -> evictionOf(id).isEmpty() && evictions.stream().noneMatch(each -> each.getId() == id))
+                .count();
+        for (var eviction : evictions)
+            closed.addEvictions(
+                    eviction.toBuilder().setTimeMillis(nowMillis).setClusterSize((int) remaining + evictions.size()));
         return next(closed);
     }
 

@@ -171,7 +171,7 @@ public final class StoreMembership implements Ownership {
     /** Evicts a node whose process has ended for certain. */
     public void evict(Eviction proven) {
         step(now -> {
-            rollCall.onProven(proven, now);
+            rollCall.onProven(proven);
             observeAt = now.uptime();
         });
     }
@@ -215,7 +215,7 @@ public final class StoreMembership implements Ownership {
         observeAt = now.uptime() + TICK_MILLIS / 2;
         // The roster of a node outside may be old, or that of another cluster.
         var known = state == State.OUTSIDE ? Roster.NONE : roster;
-        rollCall.observe(host.observations(), known, now);
+        rollCall.observe(host.observations(), known);
         rollCall.takeNews(known).forEach(host::onEvicted);
     }
 

@@ -13,8 +13,8 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.ClusterEvent.MemberExited;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
-import org.apache.pekko.cluster.ClusterEvent.MemberUp;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
@@ -29,11 +29,12 @@ final class DelayProbes extends AbstractActorWithTimers {
     private final StoreMembership membership;
 
     enum Signal {
-        STARTED,
         ROUND,
         /** The others should not wait for the next round to learn what a port has shown. */
         REPORT
     }
+
+    private record StillExiting(Member member) {}
 
     private DelayProbes(FailureDetector detector, StoreMembership membership) {
         this.detector = detector;
@@ -49,7 +50,7 @@ final class DelayProbes extends AbstractActorWithTimers {
 
     @Override
     public void preStart() {
-        cluster.subscribe(getSelf(), MemberUp.class, MemberRemoved.class);
+        cluster.subscribe(getSelf(), MemberExited.class, MemberRemoved.class);
         getTimers()
                 .startTimerWithFixedDelay(Signal.ROUND, Signal.ROUND, Duration.ofMillis(FailureDetector.ROUND_MILLIS));
     }
@@ -57,12 +58,12 @@ final class DelayProbes extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(Signal.STARTED, started -> onStarted())
                 .matchEquals(Signal.ROUND, round -> advance())
-                .matchEquals(Signal.REPORT, due -> inform(detector.toInform(FailureWatch.now())))
+                .matchEquals(Signal.REPORT, due -> inform(detector.peers()))
                 .match(ActorIdentity.class, answer -> onAnswer(DelayProbe.parseFrom((byte[]) answer.correlationId())))
                 .match(byte[].class, report -> detector.onReport(DelayReport.parseFrom(report), FailureWatch.now()))
-                .match(MemberUp.class, event -> inform(List.of(Departures.numberOf(event.member()))))
+                .match(MemberExited.class, event -> onExiting(event.member()))
+                .match(StillExiting.class, due -> departures.removeIfUnreachable(due.member))
                 .match(MemberRemoved.class, this::onRemoved)
                 .match(CurrentClusterState.class, initial -> {})
                 .build();
@@ -70,7 +71,7 @@ final class DelayProbes extends AbstractActorWithTimers {
 
     private void advance() {
         var now = FailureWatch.now();
-        var probes = detector.advance(departures.surroundings(), membership.storeSilence(), now);
+        var probes = detector.advance(departures.view(), membership.storeSilence(), now);
         PekkoShortcuts.letResolverDecide(system, detector.letsResolverDecide(now));
         for (var member : departures.members(probes.receivers())) {
             var probe = DelayProbe.newBuilder()
@@ -79,13 +80,13 @@ final class DelayProbes extends AbstractActorWithTimers {
                     .build();
             send(member, PekkoShortcuts.REPLICATOR, new Identify(probe.toByteArray()));
         }
-        inform(detector.toInform(now));
+        inform(probes.receivers());
     }
 
-    /** If the message is lost, the receiver waits longer for this node, until the next report or the end of the time for a start. */
-    private void onStarted() {
-        detector.onStarted();
-        cluster.state().getMembers().forEach(member -> inform(List.of(Departures.numberOf(member))));
+    private void onExiting(Member member) {
+        var tolerance = Duration.ofMillis(
+                FailureSettings.from(system.settings().config()).tolerance());
+        getTimers().startTimerWithFixedDelay(member.uniqueAddress(), new StillExiting(member), tolerance);
     }
 
     private void inform(List<Long> nodes) {
@@ -103,6 +104,7 @@ final class DelayProbes extends AbstractActorWithTimers {
     }
 
     private void onRemoved(MemberRemoved event) {
+        getTimers().cancel(event.member().uniqueAddress());
         detector.onRemoved(Departures.numberOf(event.member()));
         if (!event.previousStatus().equals(MemberStatus.exiting())) PekkoShortcuts.endWaitsOfCoordinators(system);
     }

@@ -3,7 +3,7 @@ package dev.parvi.runtime.watch;
 import dev.parvi.core.ownership.EvictionText;
 import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
-import dev.parvi.runtime.watch.FailureDetector.Surroundings;
+import dev.parvi.runtime.watch.FailureDetector.ClusterView;
 import dev.parvi.sharding.ReleaseNumbers;
 import java.util.Collection;
 import java.util.List;
@@ -44,13 +44,13 @@ final class Departures {
     }
 
     /** A node that has not joined yet, or is on its way out, observes nothing. */
-    Surroundings surroundings() {
+    ClusterView view() {
         var listening = members()
                 .filter(member -> LISTENING.contains(member.status()))
                 .sorted(Member.ageOrdering())
                 .toList();
-        if (!listening.contains(cluster.selfMember())) return Surroundings.NONE;
-        return new Surroundings(
+        if (!listening.contains(cluster.selfMember())) return ClusterView.NONE;
+        return new ClusterView(
                 listening.stream()
                         .map(member -> StoreMember.newBuilder()
                                 .setId(numberOf(member))
@@ -71,6 +71,11 @@ final class Departures {
             cluster.down(member.address());
             PekkoShortcuts.markUnreachable(system, member);
         }
+    }
+
+    /** Removes a node that has ended while it was leaving. Pekko would keep it, and all that it has last said about others, if it had missed one. */
+    void removeIfUnreachable(Member exiting) {
+        if (cluster.state().getUnreachable().contains(exiting)) cluster.down(exiting.address());
     }
 
     private Stream<Member> members() {

@@ -46,12 +46,12 @@ final class FailureDetector {
     /** In the order of a ring that begins after this node. */
     private Map<Long, Peer> peers = Map.of();
 
-    private Surroundings cluster = Surroundings.NONE;
+    private ClusterView cluster = ClusterView.NONE;
     private long rounds;
     private long roundAt;
     private long runningAtRound;
     private long alertUntil;
-    private long reachableAt;
+    private long undecidedSince;
 
     /**
      * What Pekko knows.
@@ -60,16 +60,16 @@ final class FailureDetector {
      * @param withoutHeartbeats the nodes whose heartbeats this one misses
      * @param hasUnreachable whether any node misses heartbeats
      */
-    record Surroundings(
+    record ClusterView(
             List<StoreMember> members, Set<Long> withoutHeartbeats, boolean hasUnreachable, boolean hasEarlierRelease) {
-        static final Surroundings NONE = new Surroundings(List.of(), Set.of(), false, false);
+        static final ClusterView NONE = new ClusterView(List.of(), Set.of(), false, false);
     }
 
-    /** The receivers of a probe, and the value that they return to {@link #onAnswer}. */
+    /** The receivers of a probe and of the {@link #report}, and the value that they return to {@link #onAnswer}. */
     record Probes(List<Long> receivers, long sent) {}
 
     /** The nodes whose ports are tried, and the value for {@link #onHandshakes}. */
-    record Ports(List<Long> nodes, long begun) {}
+    record DuePorts(List<Long> nodes, long begun) {}
 
     FailureDetector(long self, FailureSettings settings, long now) {
         this.self = self;
@@ -99,6 +99,7 @@ final class FailureDetector {
         if (peer == null) return;
         peer.report = report;
         peer.reportedAt = now;
+        peer.link.onReport(running(now));
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
     }
 
@@ -107,7 +108,7 @@ final class FailureDetector {
      *
      * @param storeSilence see {@link dev.parvi.core.ownership.StoreMembership#storeSilence}
      */
-    synchronized Probes advance(Surroundings current, OptionalLong storeSilence, long now) {
+    synchronized Probes advance(ClusterView current, OptionalLong storeSilence, long now) {
         var running = running(now);
         var millis = running - runningAtRound;
         if (now - roundAt > settings.acceptablePause()) pauses.onFailing(now - roundAt);
@@ -123,12 +124,12 @@ final class FailureDetector {
             judgeLink(peer, blamesSlow, millis, running);
             judgeStore(peer, millis, now);
         }
+        if (!current.hasUnreachable() || !isInAgreedMajority(now)) undecidedSince = running;
         return probe(running, now);
     }
 
-    private void adopt(Surroundings current, long running) {
+    private void adopt(ClusterView current, long running) {
         cluster = current;
-        if (!current.hasUnreachable()) reachableAt = running;
         var ring = new ArrayList<>(
                 current.members().stream().map(StoreMember::getId).toList());
         Collections.rotate(ring, -ring.indexOf(self));
@@ -142,21 +143,25 @@ final class FailureDetector {
     private void judgeLink(Peer peer, boolean blamesSlow, long millis, long running) {
         var link = peer.link;
         var isTooSlow = link.isLate(running) && blamesSlow && link.age(running) >= START_MILLIS;
-        if (!store.answers() || isExcused(peer, running)) link.excuse(running);
-        else if (link.isSilent(running)
+        var fails = link.isSilent(running)
                 || isTooSlow
-                || cluster.withoutHeartbeats().contains(peer.id)) link.onFailing(millis, running);
+                || cluster.withoutHeartbeats().contains(peer.id);
+        if (store.isLacking()) link.suspend(running);
+        else if (fails) link.onFailing(millis, running);
         else link.onWorking(millis, running);
+        if (store.isAway() || isExcused(peer, running)) link.excuse(running);
     }
 
     private boolean isExcused(Peer peer, long running) {
-        return peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
+        return peer.link.age(running) < START_MILLIS
+                && !(started.contains(peer.id) && started.contains(self))
+                && !peer.link.hasPortFailed();
     }
 
     private void judgeStore(Peer peer, long millis, long now) {
-        if (!store.isSound(running(now))) peer.withoutStore.restore();
-        else if (peer.isWitness(now) && peer.report.getPeers().getLacksStore()) peer.withoutStore.onFailing(millis);
-        else peer.withoutStore.onWorking(millis);
+        if (store.isReconnecting(running(now))) peer.withoutStore.restore();
+        else if (!peer.isWitness(now) || !peer.report.getPeers().getLacksStore()) peer.withoutStore.onWorking(millis);
+        else if (store.isPrompt()) peer.withoutStore.onFailing(millis);
     }
 
     private Probes probe(long running, long now) {
@@ -174,9 +179,9 @@ final class FailureDetector {
         return new Probes(receivers, running);
     }
 
-    synchronized Ports portsToTry(long now) {
+    synchronized DuePorts portsToTry(long now) {
         var running = running(now);
-        return new Ports(nodesWith(peer -> peer.link.isPortDue(running)), running);
+        return new DuePorts(nodesWith(peer -> peer.link.isPortDue(running)), running);
     }
 
     synchronized void onHandshakes(Map<Long, Answer> answers, long begun, long now) {
@@ -186,9 +191,8 @@ final class FailureDetector {
         });
     }
 
-    /** Returns the nodes that should get the {@link #report} now: none while no node has a suspicion. */
-    synchronized List<Long> toInform(long now) {
-        return isAlert(now) ? List.copyOf(peers.keySet()) : List.of();
+    synchronized List<Long> peers() {
+        return List.copyOf(peers.keySet());
     }
 
     synchronized DelayReport report(long now) {
@@ -199,7 +203,7 @@ final class FailureDetector {
         for (var peer : peers.values()) {
             var trouble = peer.link.trouble(running);
             if (trouble > 0) observed.putTrouble(peer.id, trouble);
-            if (peer.link.isRefusing()) observed.addRefusing(peer.id);
+            if (peer.link.isRefusing(running)) observed.addRefusing(peer.id);
             if (peer.link.isUnreachable(running)) observed.addUnreachable(peer.id);
             if (peer.withoutStore.isUsedUp()) observed.addWithoutStore(peer.id);
         }
@@ -237,12 +241,15 @@ final class FailureDetector {
         var running = running(now);
         if (cluster.hasEarlierRelease())
             return nodesWith(peer -> isExcused(peer, running)).isEmpty();
-        var late = nodesWith(peer -> peer.link.isLate(running));
+        return running - undecidedSince > settings.unstableAfter();
+    }
+
+    private boolean isInAgreedMajority(long now) {
+        var late = Set.copyOf(nodesWith(peer -> peer.link.isLate(running(now))));
         var witnesses = witnesses(now);
-        return running - reachableAt > settings.unstableAfter()
-                && 2 * (witnesses.size() + 1) > cluster.members().size()
+        return 2 * (witnesses.size() + 1) > cluster.members().size()
                 && witnesses.stream()
-                        .allMatch(witness -> Set.copyOf(witness.getLateList()).equals(Set.copyOf(late)));
+                        .allMatch(witness -> Set.copyOf(witness.getLateList()).equals(late));
     }
 
     private List<DelayReport> witnesses(long now) {
@@ -284,7 +291,7 @@ final class FailureDetector {
 
         /** The last words of a process that has ended do not count. */
         boolean isWitness(long now) {
-            return now - reportedAt <= REPORT_MILLIS && !link.isRefusing();
+            return now - reportedAt <= REPORT_MILLIS && !link.isRefusing(running(now));
         }
     }
 }

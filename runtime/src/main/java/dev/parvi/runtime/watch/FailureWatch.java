@@ -40,7 +40,7 @@ public final class FailureWatch {
 
     /** Call it when this node has finished its start. */
     public void onStarted() {
-        probes.tell(Signal.STARTED, ActorRef.noSender());
+        detector.onStarted();
     }
 
     /** Returns the ids of the nodes that have been silent for too long, even if the store cannot record that. */

@@ -26,6 +26,9 @@ final class PeerLink {
     /** The time beyond the acceptable pause in which a machine may return. */
     private static final long SILENCE_MILLIS = 1_000;
 
+    /** A process whose port refuses is alive if it has sent a report within this time, which is a little more than a round. */
+    private static final long ALIVE_MILLIS = 400;
+
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final FailureSettings settings;
@@ -39,6 +42,8 @@ final class PeerLink {
     private long waitingSince;
 
     private boolean isSlow;
+    private long heardAt = NEVER;
+    private long suspendedAt = NEVER;
     private long failedAt = NEVER;
     private long unsteadyAt = NEVER;
 
@@ -72,6 +77,10 @@ final class PeerLink {
         silences = 0;
     }
 
+    void onReport(long now) {
+        heardAt = now;
+    }
+
     boolean isWaiting() {
         return isWaiting;
     }
@@ -90,7 +99,7 @@ final class PeerLink {
     }
 
     boolean isSuspect(long now) {
-        return isSlow || isRefusing() || silence(now) > OVERDUE_MILLIS;
+        return isSlow || port == Answer.REFUSED || silence(now) > OVERDUE_MILLIS;
     }
 
     /** Counts the time of a round as a failure. Lateness shows only after the acceptable pause, which then counts too. */
@@ -102,6 +111,12 @@ final class PeerLink {
     void onWorking(long millis, long now) {
         allowance.onWorking(millis);
         if (isSuspect(now)) unsteadyAt = now;
+    }
+
+    /** Counts nothing for this round, and lets the time for an unreachable machine begin again. */
+    void suspend(long now) {
+        failedAt = now;
+        suspendedAt = now;
     }
 
     /** Forgets all failures so far, including the beginning of one that lasts. */
@@ -131,12 +146,22 @@ final class PeerLink {
         silences = answer == Answer.NONE ? silences + 1 : 0;
     }
 
-    boolean isRefusing() {
-        return port == Answer.REFUSED;
+    boolean isRefusing(long now) {
+        return port == Answer.REFUSED && now - heardAt > ALIVE_MILLIS;
+    }
+
+    boolean isUnreachable(long now) {
+        var counted = Math.min(silence(now), now - suspendedAt);
+        return isPortSilent() && counted > settings.acceptablePause() + SILENCE_MILLIS;
+    }
+
+    /** Returns whether more than a slow process is behind the silence. */
+    boolean hasPortFailed() {
+        return port == Answer.REFUSED || isPortSilent();
     }
 
     /** A port that has accepted twice belongs to a paused process. It stops doing so when its queue is full, which says nothing about the machine. */
-    boolean isUnreachable(long now) {
-        return accepted < 2 && silences >= SILENCES && silence(now) > settings.acceptablePause() + SILENCE_MILLIS;
+    private boolean isPortSilent() {
+        return accepted < 2 && silences >= SILENCES;
     }
 }

@@ -7,7 +7,7 @@ final class StoreLink {
     /** The roster is read twice a second, so a longer silence is a slow read. */
     private static final long PROMPT_MILLIS = 1_200;
 
-    /** After an outage, the drivers of other nodes may take this long to connect again. */
+    /** Drivers back off, so other nodes may need as long as an outage has lasted to connect again, up to this time. */
     private static final long RECONNECT_MILLIS = 30_000;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -15,7 +15,7 @@ final class StoreLink {
     private final FailureSettings settings;
     private OptionalLong silence = OptionalLong.empty();
     private long slowAt = NEVER;
-    private long lackedAt = NEVER;
+    private long reconnectedAt = NEVER;
 
     StoreLink(FailureSettings settings) {
         this.settings = settings;
@@ -25,20 +25,25 @@ final class StoreLink {
     void onSilence(OptionalLong millis, long now) {
         silence = millis;
         if (silence.orElse(0) > PROMPT_MILLIS) slowAt = now;
-        if (isLacking()) lackedAt = now;
+        if (isLacking()) reconnectedAt = Math.max(reconnectedAt, now + Math.min(silence.orElse(0), RECONNECT_MILLIS));
     }
 
     boolean isLacking() {
         return silence.orElse(0) > settings.storePause();
     }
 
-    boolean answers() {
-        return silence.isPresent() && !isLacking();
+    /** Returns whether the store is more than slow, or this node does not ask it yet. */
+    boolean isAway() {
+        return silence.isEmpty() || silence.getAsLong() > Math.max(settings.tolerance(), settings.storePause());
     }
 
-    /** Returns whether the store works so well that a node without it has a fault of its own. */
-    boolean isSound(long now) {
-        return answers() && slowAt < now && now - lackedAt > RECONNECT_MILLIS;
+    boolean isPrompt() {
+        return silence.isPresent() && silence.getAsLong() <= PROMPT_MILLIS;
+    }
+
+    /** Returns whether an outage may still explain why another node lacks the store. */
+    boolean isReconnecting(long now) {
+        return now <= reconnectedAt;
     }
 
     int trouble(long now) {

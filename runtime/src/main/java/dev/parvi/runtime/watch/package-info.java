@@ -7,7 +7,7 @@
  * <p><b>File locks.</b> On one machine, the operating system releases the lock of a node when its process ends.
  *
  * <p><b>Ports.</b> While an answer is overdue, a node opens connections to the cluster port, which the kernel accepts even for a paused process. A
- * refusal suggests that the process has ended, and silence that the machine is lost.
+ * refusal suggests that the process has ended, unless its reports still arrive, and silence that the machine is lost.
  *
  * <p><b>Links.</b> A link fails while its probes take longer than {@code acceptable-pause}, and is broken when that has used up its {@code
  * Allowance}. Heartbeats that are all late by the same time would look healthy. But a shard coordinator allocates nothing until all nodes have
@@ -15,7 +15,7 @@
  *
  * <p><b>The store.</b> A node reports that it lacks the store. The others count that time only while the store answers them promptly.
  *
- * <p>A node probes its three neighbours in each round, and the others in turn. While any node has a suspicion, all probe all, and exchange reports.
+ * <p>A node sends a probe and its report to three neighbours in each round, and to the others in turn. While any node has a suspicion, all send to all.
  *
  * <h2>Starts</h2>
  *

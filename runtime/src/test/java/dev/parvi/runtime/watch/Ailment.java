@@ -15,6 +15,7 @@ enum Ailment {
     ISOLATED_WITHOUT_STORE(false),
     DEAF(false),
     MUTE(false),
+    REFUSES_ALL(false),
     LOSSY(false),
     SLOW(false),
     LINK_DROPS(true),
@@ -31,7 +32,8 @@ enum Ailment {
 
     /** Returns the machines that may be lost. Of two nodes, a fault of the network cannot be told from one of their link. */
     List<SickMachine> sufferers(SickCluster cluster, SickMachine one, SickMachine other) {
-        var isOfNetwork = List.of(ISOLATED, DEAF, MUTE, LOSSY, SLOW).contains(this);
+        var isOfNetwork =
+                List.of(ISOLATED, REFUSES_ALL, DEAF, MUTE, LOSSY, SLOW).contains(this);
         return isOfLink || (isOfNetwork && cluster.machines.size() == 2) ? List.of(one, other) : List.of(one);
     }
 
@@ -60,6 +62,7 @@ enum Ailment {
                 both.accept(SickMachine.Connection::drop);
             }
             case DEAF -> in.forEach(SickMachine.Connection::drop);
+            case REFUSES_ALL -> in.forEach(SickMachine.Connection::refuse);
             case MUTE, LINK_DROPS_ONE_WAY -> out.forEach(SickMachine.Connection::drop);
             case LOSSY -> both.accept(connection -> connection.lose(35));
             case SLOW -> both.accept(connection -> connection.delay(2_000));

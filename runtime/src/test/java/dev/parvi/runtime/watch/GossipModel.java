@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -90,7 +91,8 @@ final class GossipModel {
 
     Set<Long> withoutHeartbeats() {
         return heartbeatAt.keySet().stream()
-                .filter(node -> loop.now() - heartbeatAt.get(node) > settings.acceptablePause() + 2 * HEARTBEAT_MILLIS)
+                .filter(node -> loop.now() - heartbeatAt.getOrDefault(node, 0L)
+                        > settings.acceptablePause() + 2 * HEARTBEAT_MILLIS)
                 .collect(Collectors.toSet());
     }
 
@@ -147,7 +149,7 @@ final class GossipModel {
         heartbeatAt.keySet().retainAll(monitored);
         for (var node : monitored) {
             heartbeatAt.putIfAbsent(node, loop.now());
-            var other = members.get(node).process;
+            var other = entryOf(node).process;
             self.send(other, () -> {
                 if (other.gossip.removed.contains(self.id)) other.send(self, () -> onQuarantined(other));
                 else
@@ -218,7 +220,7 @@ final class GossipModel {
             onChanged();
         }
         if (isSettled() || !isLeader()) return;
-        if (unreachable.stream().allMatch(node -> members.get(node).phase == Phase.DOWN)) lead();
+        if (unreachable.stream().allMatch(node -> entryOf(node).phase == Phase.DOWN)) lead();
         else if (resolverDecides && loop.now() - changedAt > settings.stableAfter()) resolve();
     }
 
@@ -258,21 +260,26 @@ final class GossipModel {
                 .toList();
         strategy.setSeenBy(CollectionConverters.asScala(seenBy).toSet());
         for (var node : CollectionConverters.asJava(strategy.nodesToDown(strategy.decide()))) {
-            loop.trace(() -> "the resolver of " + self + " removes " + members.get(node.longUid()).process);
+            loop.trace(() -> "the resolver of " + self + " removes " + entryOf(node.longUid()).process);
             down(node.longUid());
         }
     }
 
+    private Entry entryOf(long node) {
+        return Objects.requireNonNull(members.get(node));
+    }
+
     private UniqueAddress addressOf(long node) {
-        return new UniqueAddress(new Address("pekko", "test", "host", members.get(node).process.machine.number), node);
+        return new UniqueAddress(new Address("pekko", "test", "host", entryOf(node).process.machine.number), node);
     }
 
     private Member memberOf(Entry entry) {
-        var status = switch (entry.phase) {
-            case JOINING -> MemberStatus.joining();
-            case UP -> MemberStatus.up();
-            case DOWN -> MemberStatus.down();
-        };
+        var status =
+                switch (entry.phase) {
+                    case JOINING -> MemberStatus.joining();
+                    case UP -> MemberStatus.up();
+                    case DOWN -> MemberStatus.down();
+                };
         var roles = CollectionConverters.asScala(List.of("dc-" + CENTER)).<String>toSet();
         return new Member(addressOf(entry.process.id), entry.upNumber, status, roles, Version.Zero());
     }
@@ -280,13 +287,13 @@ final class GossipModel {
     private void onChanged() {
         var missed = new HashSet<Long>();
         reachability.forEach((observer, row) -> {
-            if (members.containsKey(observer) && members.get(observer).phase != Phase.DOWN) missed.addAll(row.missed);
+            if (members.containsKey(observer) && entryOf(observer).phase != Phase.DOWN) missed.addAll(row.missed);
         });
         missed.retainAll(members.keySet());
         var others = members.keySet().stream()
-                .filter(node -> node != self.id && members.get(node).phase != Phase.DOWN)
+                .filter(node -> node != self.id && entryOf(node).phase != Phase.DOWN)
                 .collect(Collectors.toSet());
-        var phase = hasJoined() ? members.get(self.id).phase : Phase.DOWN;
+        var phase = hasJoined() ? entryOf(self.id).phase : Phase.DOWN;
         var next = new View(phase == Phase.JOINING ? Status.OUTSIDE : Status.valueOf(phase.name()), others);
         if (!next.equals(view) || !missed.equals(unreachable)) changedAt = loop.now();
         if (phase == Phase.DOWN && view.status() != Status.DOWN) self.after(500, () -> self.end("it is down"));

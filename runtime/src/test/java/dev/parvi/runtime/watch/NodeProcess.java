@@ -11,9 +11,7 @@ import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** One simulated process of a node, from its search for the cluster to its end. It runs the real {@link StoreMembership}. */
 final class NodeProcess implements MembershipHost {
@@ -35,7 +33,6 @@ final class NodeProcess implements MembershipHost {
     private final SickCluster cluster;
     private final EventLoop loop;
     private final Logs logs;
-    private final Set<Long> greeted = new HashSet<>();
 
     NodeProcess(long id, SickMachine machine, SickCluster cluster) {
         this.id = id;
@@ -95,7 +92,6 @@ final class NodeProcess implements MembershipHost {
         // A node with requests keeps a lease.
         if (cluster.usesLeases) membership.isCertain();
         membership.advance();
-        if (isAdmitted) view().others().stream().filter(greeted::add).forEach(watch::onMemberUp);
     }
 
     /** The contact points show whether another node is in a cluster, and whether this one may found it. */

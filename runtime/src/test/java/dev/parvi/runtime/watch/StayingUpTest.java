@@ -220,6 +220,76 @@ final class StayingUpTest {
     }
 
     @Test
+    void a_slow_store_only_delays_an_eviction() {
+        SickCluster.run(3, 1, cluster -> {
+            cluster.store.readMillis = 3_100;
+            Ailment.LINK_DROPS.strike(cluster, cluster.machine(0), cluster.machine(1));
+
+            cluster.awaitService(2 * SERVED_WITHIN);
+            assertThat(cluster.lost).hasSize(1).doesNotContain(cluster.machine(2));
+        });
+    }
+
+    @Test
+    void short_outages_of_the_store_keep_no_node_that_lacks_it() {
+        SickCluster.run(3, 1, cluster -> {
+            var others = cluster.allBut(cluster.machine(0));
+            cluster.machine(0).hasStore = false;
+            cluster.alternate(
+                    4_000, () -> others.forEach(other -> other.hasStore = false),
+                    25_000, () -> others.forEach(other -> other.hasStore = true));
+
+            cluster.awaitService(SERVED_WITHIN);
+            assertThat(cluster.lost).containsExactly(cluster.machine(0));
+        });
+    }
+
+    @Test
+    void the_node_whose_network_returns_last_stays() {
+        SickCluster.run(3, 1, cluster -> {
+            var last = cluster.machine(0);
+            cluster.machines.forEach(machine -> Ailment.ISOLATED_WITHOUT_STORE.strike(cluster, machine, machine));
+            cluster.loop.sleep(20_000);
+            for (var machine : cluster.allBut(last)) {
+                machine.hasStore = true;
+                cluster.allBut(last).forEach(other -> machine.to(other).heal());
+            }
+            cluster.loop.sleep(1_500);
+            cluster.heal();
+            cluster.loop.sleep(SERVED_WITHIN);
+
+            assertThat(cluster.lost).isEmpty();
+        });
+    }
+
+    @Test
+    void a_start_does_not_excuse_a_broken_link() {
+        SickCluster.run(3, 1, cluster -> {
+            Ailment.LINK_DROPS.strike(cluster, cluster.machine(1), cluster.machine(2));
+            cluster.kill(cluster.machine(1));
+            cluster.kill(cluster.machine(2));
+            // Both may join, because neither is a member yet when the other checks its links.
+            cluster.await("one joins", SERVED_WITHIN, () -> !cluster.admitted.isEmpty());
+            cluster.loop.sleep(20_000);
+
+            cluster.requireServiceFor(SERVED_WITHIN);
+        });
+    }
+
+    @Test
+    void the_restart_of_another_node_does_not_end_a_probation() {
+        SickCluster.run(3, 1, cluster -> {
+            Ailment.LOSSY.strike(cluster, cluster.machine(0), cluster.machine(0));
+            cluster.await(
+                    "it is evicted", SERVED_WITHIN, () -> cluster.members().size() == 2);
+            cluster.kill(cluster.machine(1));
+            cluster.loop.sleep(120_000);
+
+            assertThat(cluster.admitted).containsExactly(cluster.machine(1));
+        });
+    }
+
+    @Test
     void a_pause_of_all_nodes_costs_none() {
         SickCluster.run(3, 1, cluster -> {
             for (var times = 0; times < 5; times++) {
@@ -265,7 +335,10 @@ final class StayingUpTest {
             Ailment.FREEZE.strike(cluster, cluster.machine(0), cluster.machine(1));
             cluster.loop.sleep(140_000);
 
-            assertThat(cluster.machine(1).process.view().others()).containsExactly(cluster.machine(2).process.id);
+            assertThat(cluster.members())
+                    .filteredOn(member -> !member.machine.isPaused())
+                    .hasSize(2)
+                    .allSatisfy(member -> assertThat(member.view().others()).hasSize(1));
         });
     }
 

@@ -3,7 +3,7 @@ package dev.parvi.runtime.watch;
 import dev.parvi.core.ownership.Observations;
 import dev.parvi.core.ownership.Roster;
 import dev.parvi.protobuf.DelayReport;
-import dev.parvi.runtime.watch.FailureDetector.Surroundings;
+import dev.parvi.runtime.watch.FailureDetector.ClusterView;
 import dev.parvi.runtime.watch.Handshakes.Answer;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.HashMap;
@@ -33,11 +33,6 @@ final class WatchModel {
 
     void onStarted() {
         detector.onStarted();
-        self.gossip.view().others().forEach(this::onMemberUp);
-    }
-
-    void onMemberUp(long node) {
-        inform(List.of(node));
     }
 
     private void advance() {
@@ -47,13 +42,13 @@ final class WatchModel {
             var other = cluster.process(node);
             self.send(other, () -> other.send(self, () -> detector.onAnswer(node, probes.sent(), loop.now())));
         }
-        inform(detector.toInform(loop.now()));
+        inform(probes.receivers());
     }
 
-    private Surroundings surroundings() {
+    private ClusterView surroundings() {
         var listening = self.gossip.listening();
-        if (!listening.contains(self)) return Surroundings.NONE;
-        return new Surroundings(
+        if (!listening.contains(self)) return ClusterView.NONE;
+        return new ClusterView(
                 listening.stream().map(process -> process.member).toList(),
                 self.gossip.withoutHeartbeats(),
                 self.gossip.hasUnreachable(),
@@ -82,7 +77,7 @@ final class WatchModel {
         self.after(answers.containsValue(Answer.NONE) ? timeout : 1, () -> {
             isConnecting = false;
             detector.onHandshakes(answers, due.begun(), loop.now());
-            if (answers.containsValue(Answer.REFUSED)) inform(detector.toInform(loop.now()));
+            if (answers.containsValue(Answer.REFUSED)) inform(detector.peers());
         });
     }
 
