@@ -76,7 +76,7 @@ final class StayingUpTest {
 
     @Test
     void one_refused_connection_proves_no_crash() {
-        shortFault(Ailment.LINK_REFUSES_ONE_WAY, 3);
+        shortFault(Ailment.LINK_REFUSES, 3);
     }
 
     @Test
@@ -296,6 +296,19 @@ final class StayingUpTest {
                 cluster.machines.forEach(machine -> machine.pause(10_000 + cluster.loop.below(1_000)));
                 cluster.loop.sleep(15_000);
             }
+
+            assertThat(cluster.lost).isEmpty();
+        });
+    }
+
+    @Test
+    void a_machine_that_starves_all_nodes_costs_none() {
+        SickCluster.run(3, 1, cluster -> {
+            for (var machine : cluster.machines) {
+                cluster.alternate(2_200, () -> machine.pause(2_200), 200 + 30 * machine.number, () -> {});
+                cluster.loop.sleep(800);
+            }
+            cluster.loop.sleep(120_000);
 
             assertThat(cluster.lost).isEmpty();
         });
