@@ -209,8 +209,8 @@ tests:
           - exp_labels:
               severity: warning
             exp_annotations:
-              summary: '2 entities cannot be recovered'
-              description: 'Their events are damaged or not supported by this release. Other entities are not affected.'
+              summary: 'At least 2 entities are quarantined'
+              description: 'Their events are damaged or not supported by this release, or their code has endangered a node. Other entities are not affected.'
               runbook: docs/runbook.md#parvientitiesquarantined
   - name: ParviConsumerBehind
     interval: 1m

@@ -94,13 +94,13 @@ groups:
           description: 'Two nodes append to the same entities. A few fenced appends are normal when shards move. This many indicate two clusters with one store, or a removed member that is still running.'
           runbook: docs/runbook.md#parvifenceslost
       - alert: ParviEntitiesQuarantined
-        expr: 'sum by (job, namespace, service) (parvi_entities_quarantined) > 0'
+        expr: 'max by (job, namespace, service) (parvi_entities_quarantined) > 0'
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} entities cannot be recovered'
-          description: 'Their events are damaged or not supported by this release. Other entities are not affected.'
+          summary: 'At least {{ $value }} entities are quarantined'
+          description: 'Their events are damaged or not supported by this release, or their code has endangered a node. Other entities are not affected.'
           runbook: docs/runbook.md#parvientitiesquarantined
       - alert: ParviConsumerBehind
         expr: 'max by (job, namespace, service, consumer) (parvi_consumer_lag_seconds) > 60'

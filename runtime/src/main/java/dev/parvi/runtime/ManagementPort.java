@@ -21,6 +21,7 @@ import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.ManagementServer;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.management.ProcessRoutes;
+import dev.parvi.runtime.management.QuarantineRoutes;
 import dev.parvi.runtime.management.RetentionRoutes;
 import dev.parvi.runtime.management.TimelineRoutes;
 import dev.parvi.runtime.risks.RiskWatch;
@@ -72,6 +73,7 @@ final class ManagementPort {
             new ConsumerRoutes(positions, processes).addTo(server);
             new ProcessRoutes(processes).addTo(server);
             new LimitRoutes(node.limits()).addTo(server);
+            new QuarantineRoutes(node.inStore()).addTo(server);
             new TimelineRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
             console(node, all.console()).addTo(server);
         }

@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.ownership.Pauses;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.LocalClient;
@@ -152,6 +153,8 @@ final class NodeStarter {
                 new StoreAdapter(store),
                 inStore.membership(),
                 generation::known);
+        inStore.watchCode(
+                entities.runningCode()::dangerous, new Pauses(all.sharding().quarantineRetry()));
         var queries = new AvailableQueries(
                 code.entities(),
                 entities,

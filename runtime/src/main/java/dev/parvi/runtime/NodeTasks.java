@@ -148,7 +148,8 @@ final class NodeTasks {
                 client,
                 code.entities(),
                 idBytesMax,
-                node.limits());
+                node.limits(),
+                node.entities().runningCode());
         node.entities().onStored(started::onStored);
         node.entities().runTurns(started.turns());
         return started;

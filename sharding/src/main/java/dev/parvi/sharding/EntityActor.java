@@ -6,12 +6,14 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.core.ownership.EntityProgress;
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.metrics.EntityMetrics.End;
@@ -24,6 +26,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -71,9 +74,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final EntityRecovery recovery;
     private final SnapshotSchedule snapshots;
     private final LiveEntity live;
+    private final EntityMailbox mailbox;
     private final boolean isPresumedNew;
     private End end = End.FAILED;
     private boolean isStopping;
+    /** Whether the recovery has left out events, because the code was quarantined. */
+    private boolean hasSkippedReplay;
 
     private EntityActor(Entity<S, E> entity, NodeEntities node) {
         this.node = node;
@@ -86,6 +92,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.recovery = new EntityRecovery(persistenceId, pipeline, node.quarantine());
         this.snapshots = new SnapshotSchedule(pipeline, node.settings().snapshotEvery());
         this.live = node.onStarted(type, persistenceId, getSelf());
+        this.mailbox = EntityMailbox.attach(this, getContext());
         this.commands = new EntityCommands(this, node, name, live, pipeline);
         this.sequencer = commands.sequencer();
         this.progress = new EntityProgress(commands, pipeline, sequencer, this);
@@ -96,7 +103,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** The actor's name is the URL-encoded entity id, as sharding names it. */
     static <S extends Message, E extends Message> Props props(Entity<S, E> entity, NodeEntities node) {
-        var props = Props.create(EntityActor.class, () -> new EntityActor<>(entity, node));
+        var props = Props.create(EntityActor.class, () -> new EntityActor<>(entity, node))
+                .withMailbox(EntityMailbox.ID);
         // Readiness checks send commands to the built-in entities. These must not wait for the code of entity authors.
         return isOurs(entity.type().name()) ? props : props.withDispatcher(DISPATCHER);
     }
@@ -118,8 +126,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void postStop() {
-        if (isPresumedNew) skippedLoads().remove(persistenceId);
-        node.onStopped(type, end, live);
+        if (isPresumedNew && !mailbox.isAbandoned()) skippedLoads().remove(persistenceId);
+        if (!mailbox.isAbandoned()) node.onStopped(type, end, live);
         commands.abandonDecided();
         purge.abandon();
         commands.refuseUndecided();
@@ -135,9 +143,43 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         NodeThreads.beforeCode();
         try {
             super.aroundReceive(receive, message);
+        } catch (RuntimeException failure) {
+            if (!mailbox.isAbandoned()) throw failure;
         } catch (Error failure) {
-            throw new IllegalStateException(persistenceId + " failed", failure);
+            if (!mailbox.isAbandoned()) throw new IllegalStateException(persistenceId + " failed", failure);
         }
+        if (mailbox.isAbandoned()) getContext().stop(getSelf());
+    }
+
+    // The code of the author
+
+    @Override
+    public <T> T runCode(@Nullable PendingCommand pending, Supplier<T> code) {
+        NodeThreads.beforeCode();
+        var call = node.running().begin(Subject.of(persistenceId), pending, mailbox);
+        // The retry of an attempt that has timed out must not wait again.
+        mailbox.onCodeBegun(node.settings().attemptTimeout().toNanos() / 2);
+        T result;
+        try {
+            result = code.get();
+        } finally {
+            call.end();
+            mailbox.onCodeEnded();
+        }
+        if (mailbox.isAbandoned()) throw new IllegalStateException(persistenceId + " has left this node");
+        return result;
+    }
+
+    /** Runs on another thread, while the code blocks the actor. */
+    void onAbandoned() {
+        live.onLeaving();
+        node.onStopped(type, End.FAILED, live);
+    }
+
+    /** Pekko would still send the events of earlier commands that it has collected, although the entity has another owner. */
+    @Override
+    public ActorRef journal() {
+        return mailbox.isAbandoned() ? getContext().getSystem().deadLetters() : super.journal();
     }
 
     // Recovery
@@ -154,9 +196,21 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onRecovering(Object message) {
-        if (message instanceof EventRecord event) recovery.onEvent(event, lastSequenceNr());
-        else if (message instanceof SnapshotOffer offer) onSnapshot(offer);
+        // Only the load waits until this node has read the removal of the previous owner, so the constructor cannot
+        // check this.
+        hasSkippedReplay |= node.running().refusal(Subject.of(persistenceId)) != null;
+        if (hasSkippedReplay) {
+            if (message instanceof RecoveryCompleted) live.onRead(true);
+        } else if (message instanceof EventRecord event) replay(() -> recovery.onEvent(event, lastSequenceNr()));
+        else if (message instanceof SnapshotOffer offer) replay(() -> onSnapshot(offer));
         else if (message instanceof RecoveryCompleted) onRecovered();
+    }
+
+    private void replay(Runnable step) {
+        runCode(null, () -> {
+            step.run();
+            return step;
+        });
     }
 
     private void onSnapshot(SnapshotOffer offer) {
@@ -192,6 +246,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Pekko stops the actor after this. */
     @Override
     public void onRecoveryFailure(Throwable cause, Option<Object> event) {
+        if (mailbox.isAbandoned()) return;
         recovery.onFailure(cause);
         if (!recovery.isQuarantined())
             getContext()
@@ -209,6 +264,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onMessage(Object message) {
+        if (hasSkippedReplay && !isStopping && node.running().refusal(Subject.of(persistenceId)) == null)
+            leaveQuarantine();
         if (message instanceof TimedCommand delivered) commands.take(delivered, getSender(), refusal());
         else if (message instanceof UnreadableCommand command) commands.reject(command, getSender());
         else if (message instanceof HeadWatch watch) onWatch(watch);
@@ -222,8 +279,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** Returns why the entity accepts no commands, or null if it does. */
     private @Nullable CommandOutcome refusal() {
-        if (recovery.isQuarantined()) return Quarantine.REJECTION;
-        return isStopping ? EntityMoves.REFUSAL : null;
+        var quarantine = node.running().refusal(Subject.of(persistenceId));
+        if (quarantine != null) return new NotServing(quarantine);
+        if (recovery.isQuarantined() && !hasSkippedReplay) return Quarantine.REJECTION;
+        return isStopping || hasSkippedReplay ? EntityMoves.REFUSAL : null;
     }
 
     private void onCallback(EntityCommands.Callback callback) {
@@ -278,7 +337,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onWatch(HeadWatch watch) {
         if (isStopping || watch.isDue(head(), hasEnded())) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
-        sequencer.checkHead();
+        if (!hasSkippedReplay) sequencer.checkHead();
     }
 
     private void sendHead(ActorRef to) {
@@ -287,7 +346,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** A stream begins at this revision, so an entity that is only presumed to be new must not report revision 0. */
     private long head() {
-        return sequencer.isUnconfirmed() ? HeadWatch.Reply.UNKNOWN : live.shownRevision();
+        return sequencer.isUnconfirmed() || hasSkippedReplay ? HeadWatch.Reply.UNKNOWN : live.shownRevision();
     }
 
     /** Returns false for a process that still runs. Its end may not be stored yet, but a later query waits until it is. */
@@ -391,6 +450,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void stopIfSettled() {
-        if (isStopping && sequencer.isSettled()) getContext().stop(getSelf());
+        if (isStopping && (hasSkippedReplay || sequencer.isSettled()))
+            getContext().stop(getSelf());
     }
 }

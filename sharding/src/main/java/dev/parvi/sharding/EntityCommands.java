@@ -15,13 +15,13 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.EventRecord;
-import dev.parvi.sharding.threads.NodeThreads;
 import dev.parvi.traces.LogContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,20 +143,10 @@ final class EntityCommands implements Owner<PendingCommand> {
         try (var logged = LogContext.of(
                 entity(), pipeline.version().shownRevision(), pending.command().trace())) {
             pending.times().onDeciding(System.nanoTime());
-            var decision = run(pending);
+            var decision = host.runCode(pending, () -> pipeline.decide(pending.command(), now()));
             pending.times().onDecided(System.nanoTime());
             if (decision instanceof Decision.Answer answer) pending.report(answer.outcome(), log);
             return decision;
-        }
-    }
-
-    private Decision run(PendingCommand pending) {
-        NodeThreads.beforeCode();
-        node.running().onBegun(pending);
-        try {
-            return pipeline.decide(pending.command(), now());
-        } finally {
-            node.running().onEnded(pending);
         }
     }
 
@@ -213,6 +203,9 @@ final class EntityCommands implements Owner<PendingCommand> {
     interface Host {
         /** See {@link Owner#prepare}. */
         Runnable prepare(List<EventRecord> events, List<LogAppend> companions, Version<?, ?> before);
+
+        /** Runs code of the author. Throws if the actor was abandoned meanwhile. */
+        <T> T runCode(@Nullable PendingCommand pending, Supplier<T> code);
 
         /** Sends the reply to a stored deletion when the history is removed. */
         void confirmDeletion(PendingCommand deletion);

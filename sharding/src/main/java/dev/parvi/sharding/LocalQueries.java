@@ -1,5 +1,6 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityCommand;
@@ -37,6 +38,7 @@ final class LocalQueries {
      */
     @Nullable
     CompletableFuture<CommandOutcome> ask(EntityCommand query, LiveEntity entity, long nowNanos, long endNanos) {
+        if (node.running().refusal(Subject.of(entity.name())) != null) return null;
         var pending =
                 new PendingCommand(ActorRef.noSender(), new TimedCommand(query, nowNanos), entity.name(), nowNanos);
         var version = entity.beginQuery(pending.times());
@@ -52,9 +54,9 @@ final class LocalQueries {
 
     private CommandOutcome answer(PendingCommand pending, Version<?, ?> version, LiveEntity entity) {
         var query = pending.command();
+        pending.times().onDeciding(System.nanoTime());
+        var call = node.running().begin(Subject.of(entity.name()), pending, null);
         try (var logged = LogContext.of(entity.name(), version.shownRevision(), query.trace())) {
-            pending.times().onDeciding(System.nanoTime());
-            node.running().onBegun(pending);
             var outcome = version.answer(query, Instant.now());
             var end = System.nanoTime();
             pending.times().onDecided(end);
@@ -63,8 +65,8 @@ final class LocalQueries {
             node.count(pending, version.shownRevision(), end, log);
             return outcome;
         } finally {
-            node.running().onEnded(pending);
             entity.endQuery();
+            call.end();
         }
     }
 }

@@ -65,7 +65,7 @@ final class NodeEntities implements ProcessOwner {
         this.ownership = ownership;
         this.generation = generation;
         this.isListed = isListed;
-        this.running = new RunningCode(this::metrics, settings.slowAfter());
+        this.running = new RunningCode(this::metrics, settings.slowAfter(), ownership);
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
 
@@ -229,6 +229,7 @@ final class NodeEntities implements ProcessOwner {
     }
 
     EntityCounts counts() {
-        return new EntityCounts(live.size(), recovered.sum(), unstored.sum(), quarantine.size());
+        return new EntityCounts(
+                live.size(), recovered.sum(), unstored.sum(), quarantine.size() + ownership.quarantines());
     }
 }

@@ -1,6 +1,9 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.metrics.EntityMetrics;
+import dev.parvi.protobuf.Suspect.Cause;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,40 +11,84 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks the commands and queries that are running their author's code. Reports slow ones while they still run. */
-final class RunningCode {
+/** Tracks the code of authors while it runs on this node. Reports code that is slow, does not return, or fills the heap. Thread-safe. */
+public final class RunningCode {
     private static final Logger log = LoggerFactory.getLogger(RunningCode.class);
+    /** Counts calls of {@link #report} instead of seconds, so that a pause of the process makes no code endless. */
+    private static final int ENDLESS_REPORTS = 10;
 
-    private final Set<PendingCommand> running = ConcurrentHashMap.newKeySet();
+    private final Set<Call> running = ConcurrentHashMap.newKeySet();
     private final Set<PendingCommand> reported = new HashSet<>();
+    private final HeapUse heap = new HeapUse();
     private final Function<String, EntityMetrics> metrics;
     private final Duration slowAfter;
+    private final Ownership ownership;
 
-    RunningCode(Function<String, EntityMetrics> metrics, Duration slowAfter) {
+    RunningCode(Function<String, EntityMetrics> metrics, Duration slowAfter, Ownership ownership) {
         this.metrics = metrics;
         this.slowAfter = slowAfter;
+        this.ownership = ownership;
     }
 
-    void onBegun(PendingCommand pending) {
-        running.add(pending);
+    /** Returns why this node must not run the code, in words for clients. Returns null if it may. */
+    public @Nullable String refusal(Subject subject) {
+        return ownership.refusal(subject);
     }
 
-    void onEnded(PendingCommand pending) {
-        running.remove(pending);
+    /** Runs code outside of an entity's actor. The code of a consumer may block, so only its use of the heap counts. */
+    public void run(Subject subject, Runnable code) {
+        var call = begin(subject, null, null);
+        try {
+            code.run();
+        } finally {
+            call.end();
+        }
     }
 
     /**
-     * Logs each slow command once, and updates the metric for the longest running command of each method. Must be called about once a
-     * second.
+     * Registers the code that the current thread runs until {@link Call#end}.
+     *
+     * @param pending null during a replay
+     * @param mailbox that of the actor which the code blocks, if any
      */
+    Call begin(Subject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
+        var call = new Call(subject, pending, mailbox);
+        running.add(call);
+        return call;
+    }
+
+    /** Returns the code that may end this node. One thread must call it several times a second. */
+    public Map<Subject, Cause> dangerous() {
+        heap.sample();
+        var found = new HashMap<Subject, Cause>();
+        for (var call : running) {
+            if (call.isAbandoned) continue;
+            if (call.share.isFillingHeap()) found.put(call.subject, Cause.FILLS_HEAP);
+            else if (call.isEndless()) found.putIfAbsent(call.subject, Cause.DOES_NOT_RETURN);
+        }
+        return found;
+    }
+
+    /** Must be called about once a second. */
     synchronized void report(long nowNanos) {
+        var commands = new HashSet<PendingCommand>();
+        for (var call : running) {
+            call.onReport();
+            if (call.pending != null) commands.add(call.pending);
+        }
+        reportSlow(commands, nowNanos);
+    }
+
+    /** Logs each slow command once, and updates the metric for the longest running command of each method. */
+    private void reportSlow(Set<PendingCommand> commands, long nowNanos) {
         var longest = new HashMap<String, Map<String, Duration>>();
         reported.forEach(pending -> longest.put(pending.command().type().name(), new HashMap<>()));
-        reported.retainAll(running);
-        for (var pending : running) {
+        reported.retainAll(commands);
+        for (var pending : commands) {
             var time = Duration.ofNanos(pending.times().code(nowNanos));
             if (time.compareTo(slowAfter) < 0) continue;
             longest.computeIfAbsent(pending.command().type().name(), type -> new HashMap<>())
@@ -49,5 +96,45 @@ final class RunningCode {
             if (reported.add(pending)) pending.logAsRunning(time, log);
         }
         longest.forEach((type, times) -> metrics.apply(type).showRunning(times));
+    }
+
+    /** One call of an author's code. */
+    final class Call {
+        private final Subject subject;
+        private final @Nullable PendingCommand pending;
+        private final @Nullable EntityMailbox mailbox;
+        private final HeapUse.Share share = heap.begin();
+        private int reports;
+        private boolean hasEnded;
+        private volatile boolean isAbandoned;
+
+        private Call(Subject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
+            this.subject = subject;
+            this.pending = pending;
+            this.mailbox = mailbox;
+        }
+
+        private synchronized boolean isEndless() {
+            return reports >= ENDLESS_REPORTS && subject.consumer().isEmpty();
+        }
+
+        /** The quarantine keeps the next owner from losing a thread to the same command. */
+        private synchronized void onReport() {
+            reports++;
+            if (hasEnded || isAbandoned || !isEndless() || mailbox == null || !mailbox.isStopAwaited()) return;
+            ownership.quarantine(subject, Cause.DOES_NOT_RETURN);
+            isAbandoned = true;
+            log.warn(
+                    "{} must leave this node, but its code does not return; that thread is lost until it does",
+                    subject);
+            mailbox.abandon();
+        }
+
+        /** After this, the actor is not abandoned any more. If the heap is still full and this method fails, the call remains a suspect. */
+        synchronized void end() {
+            hasEnded = true;
+            if (share.hasExhaustedHeap()) ownership.quarantine(subject, Cause.FILLS_HEAP);
+            running.remove(this);
+        }
     }
 }

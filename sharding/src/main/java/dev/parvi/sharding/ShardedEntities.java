@@ -186,6 +186,10 @@ public final class ShardedEntities implements EntityClient {
         node.runTurns(turns);
     }
 
+    public RunningCode runningCode() {
+        return node.running();
+    }
+
     /** Returns the threads for code of entities, which may block. */
     public Executor threads() {
         return system.dispatchers().lookup(EntityActor.DISPATCHER);

@@ -26,7 +26,8 @@ public final class NodeMetrics {
     private static final Metric.Counter REMOVED =
             Kamon.counter("parvi.members.removed", "Members that left or were downed");
     private static final Gauge QUARANTINED = Kamon.gauge(
-                    "parvi.entities.quarantined", "Entities on this node whose state cannot be restored")
+                    "parvi.entities.quarantined",
+                    "Entities that this node cannot restore, or whose code is quarantined")
             .withoutTags();
     private static final Counter COMMITS =
             Kamon.counter("parvi.store.commits", "Transactions with changes").withoutTags();

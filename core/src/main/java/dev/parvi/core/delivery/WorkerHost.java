@@ -54,6 +54,11 @@ public interface WorkerHost {
     /** Returns the number of events that the worker may deliver at a time, at least 2. */
     int deliveriesMax();
 
+    /** Returns why the code of the consumer must not run for this entity now, or null if it may. */
+    default @Nullable String quarantine(String consumer, String entity) {
+        return null;
+    }
+
     /** Returns whether {@link dev.parvi.core.workers.Worker#hint} is usually called for the events of all nodes. */
     default boolean getsAllHints() {
         return false;

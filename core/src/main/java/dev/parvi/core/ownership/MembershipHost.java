@@ -4,6 +4,8 @@ import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
+import java.util.Map;
 import java.util.Set;
 
 /** What a {@link StoreMembership} needs from its process. */
@@ -32,6 +34,18 @@ public interface MembershipHost {
 
     /** Called once for each other node that must go. The host removes it from the cluster, and thus from the {@link View}. */
     default void onEvicted(Eviction eviction) {}
+
+    /** Returns the code that fills the heap of this process now, or has not returned for long. */
+    default Map<Subject, Suspect.Cause> dangerousCode() {
+        return Map.of();
+    }
+
+    default Pauses pauses() {
+        return Pauses.DEFAULT;
+    }
+
+    /** Called once for each quarantine. */
+    default void onQuarantined(Suspect suspect) {}
 
     /** Called once, before any entity is loaded. */
     void onAdmitted();

@@ -1,6 +1,8 @@
 package dev.parvi.core.ownership;
 
+import dev.parvi.protobuf.Suspect;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Whether a node still owns its entities. Thread-safe. The futures fail with {@link dev.parvi.entity.NotServing}, and their stages must be quick. */
 public interface Ownership {
@@ -23,6 +25,19 @@ public interface Ownership {
     /** Returns whether the roster lists the node with this id, which proves that it uses the store of this node. */
     default boolean sharesStoreWith(long node) {
         return true;
+    }
+
+    /** Returns why this node must not run the code, in words for clients. Returns null if it may. */
+    default @Nullable String refusal(Subject subject) {
+        return null;
+    }
+
+    /** Begins a quarantine: at once on this node, and on the others as soon as the store has it. */
+    default void quarantine(Subject subject, Suspect.Cause cause) {}
+
+    /** Returns the number of quarantines of code in the whole cluster. */
+    default int quarantines() {
+        return 0;
     }
 
     /** Completes when this node may load an entity: it is a member, and no lost node can still write it or answer for it. */

@@ -6,6 +6,7 @@ import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.MemberList;
 import dev.parvi.protobuf.PeerReport;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,6 +64,21 @@ public record Roster(long revision, MemberList list) {
                 .findFirst();
     }
 
+    /** Returns the suspects that are quarantined, which includes the code that a lost node was running. */
+    public List<Suspect> quarantines() {
+        return list.getSuspectsList().stream()
+                .filter(suspect -> suspect.getStage() == Suspect.Stage.QUARANTINED
+                        || (suspect.getStage() == Suspect.Stage.RUNNING && !has(suspect.getNode())))
+                .toList();
+    }
+
+    /** Returns the suspects whose code a member is running. */
+    public List<Suspect> runningSuspects() {
+        return list.getSuspectsList().stream()
+                .filter(suspect -> suspect.getStage() == Suspect.Stage.RUNNING && has(suspect.getNode()))
+                .toList();
+    }
+
     /** Returns the reports of the open roll call by observer, or an empty map. */
     Map<Long, PeerReport> rollCall() {
         return list.getRollCallList().stream().collect(Collectors.toMap(PeerReport::getObserver, report -> report));
@@ -91,6 +107,7 @@ public record Roster(long revision, MemberList list) {
                 .setCluster(list.getCluster())
                 .addAllRollCall(list.getRollCallList())
                 .addAllEvictions(list.getEvictionsList())
+                .addAllSuspects(list.getSuspectsList())
                 .addAllMembers(list.getMembersList().stream()
                         .filter(member -> !ids.contains(member.getId()))
                         .toList())
@@ -140,6 +157,10 @@ public record Roster(long revision, MemberList list) {
             closed.addEvictions(
                     eviction.toBuilder().setTimeMillis(nowMillis).setClusterSize((int) remaining + evictions.size()));
         return next(closed);
+    }
+
+    Roster suspecting(List<Suspect> suspects) {
+        return next(list.toBuilder().clearSuspects().addAllSuspects(suspects));
     }
 
     Roster challenged() {

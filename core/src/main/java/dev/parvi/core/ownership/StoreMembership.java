@@ -5,6 +5,7 @@ import dev.parvi.core.ownership.MembershipHost.Status;
 import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class StoreMembership implements Ownership {
     private final Quorums quorums;
     private final Lease lease = new Lease();
     private final RollCall rollCall;
+    private final Suspects suspects;
     private final Precedence removal = new Precedence();
     private final Waiters confirmations = new Waiters();
     private final Waiters takeOvers = new Waiters();
@@ -79,6 +81,7 @@ public final class StoreMembership implements Ownership {
         this.cluster = cluster;
         this.quorums = quorums;
         this.rollCall = new RollCall(self.getId());
+        this.suspects = new Suspects(host, self);
     }
 
     private enum State {
@@ -115,6 +118,28 @@ public final class StoreMembership implements Ownership {
     @Override
     public boolean sharesStoreWith(long node) {
         return roster.has(node);
+    }
+
+    @Override
+    public @Nullable String refusal(Subject subject) {
+        return suspects.refusal(subject);
+    }
+
+    @Override
+    public void quarantine(Subject subject, Suspect.Cause cause) {
+        suspects.convict(subject, cause);
+    }
+
+    @Override
+    public int quarantines() {
+        return roster.quarantines().size();
+    }
+
+    /** Ends the quarantines of an entity, and of the consumers for it. Completes with false if there is none. The caller must set a time limit. */
+    public CompletableFuture<Boolean> endQuarantine(String entity) {
+        var result = new CompletableFuture<Boolean>();
+        step(now -> suspects.pardon(entity, roster, result));
+        return result;
     }
 
     private CompletableFuture<Void> await(Waiters waiters) {
@@ -200,7 +225,9 @@ public final class StoreMembership implements Ownership {
         else if (state != State.ENDED) request(view, now);
         if (state == State.MEMBER) {
             if (observes && mayAppend && !isAppending && view.status() != Status.DOWN)
-                rollCall.next(roster, now).ifPresent(next -> append(next, now));
+                rollCall.next(roster, now)
+                        .or(() -> suspects.next(roster, rank(view), now))
+                        .ifPresent(next -> append(next, now));
             var hasQuorum = others.size() + 1 >= quorums.withoutStore();
             lease.renew(others, roundsWithoutStore < AWAY_ROUNDS || !hasQuorum, now);
         } else lease.end();
@@ -363,6 +390,7 @@ public final class StoreMembership implements Ownership {
     private void adopt(Roster current, Tick begun, Tick now) {
         var before = state == State.OUTSIDE ? Roster.NONE : roster;
         roster = current;
+        suspects.onRoster(current, now);
         var eviction = current.evictionOf(self.getId());
         if (eviction.isPresent() && (state == State.MEMBER || state == State.OUTSIDE))
             exclude(REMOVED + ". " + EvictionText.of(eviction.get()));

@@ -26,6 +26,14 @@
  *
  * <p>Any number of survivors may remain. That is safe because a lease needs the promises of all members, including the last survivor.
  *
+ * <h2>Quarantines</h2>
+ *
+ * <p>Code that has ended one node would end the next, because its command is repeated there. So a node enters code as a <i>suspect</i> while that code
+ * fills its heap or does not return, and withdraws the entry when the code returns. An entry whose node is no member any more is a quarantine. No node
+ * needs to append anything for that, and no node loads an entity before it has read the removal, and with it the entry.
+ *
+ * <p>Each member counts the pause from its first read of the quarantine. The first one whose count is over appends the end.
+ *
  * <h2>Answers</h2>
  *
  * <p>An answer is current if the node was still listed at some moment after the request began, and after its events were stored. This is because a

@@ -20,19 +20,21 @@ public final class Withheld extends RuntimeException {
 
     private final HoldReason reason;
     private final @Nullable String fullMailbox;
+    private final boolean endsByItself;
 
     public Withheld(String sentence) {
         this(HoldReason.HOLD_REASON_UNSPECIFIED, sentence);
     }
 
     public Withheld(HoldReason reason, String sentence) {
-        this(reason, sentence, null);
+        this(reason, sentence, null, false);
     }
 
-    private Withheld(HoldReason reason, String sentence, @Nullable String fullMailbox) {
+    private Withheld(HoldReason reason, String sentence, @Nullable String fullMailbox, boolean endsByItself) {
         super(sentence, null, false, false);
         this.reason = reason;
         this.fullMailbox = fullMailbox;
+        this.endsByItself = endsByItself;
     }
 
     private static Withheld of(HoldReason reason, String rest) {
@@ -59,7 +61,18 @@ public final class Withheld extends RuntimeException {
         return new Withheld(
                 HoldReason.NO_OUTCOME,
                 OutcomeKinds.fullMailbox(process).reason() + "; the signal is retried until there is room",
-                process);
+                process,
+                true);
+    }
+
+    /** This hold ends with the quarantine. */
+    public static Withheld quarantined(String sentence) {
+        return new Withheld(HoldReason.CODE_FAILED, sentence, null, true);
+    }
+
+    /** Returns whether the event is retried soon, however often it has failed. */
+    public static boolean endsByItself(Throwable failure) {
+        return failure instanceof Withheld withheld && withheld.endsByItself;
     }
 
     /** Returns the process whose full mailbox has caused the failure, if any. */

@@ -70,6 +70,7 @@ public final class OwnedTurns {
         // Likewise, the function must not see a cancellation that may never be stored.
         if (isAhead && state.getCancelRequested() && (state.hasHold() || state.getInterventionsCount() > 0))
             return true;
+        if (host.quarantine(process.name(), entry.log()) != null) return true;
         var ended = event.getContinued().getCall();
         var line =
                 ended.getCancelled() || ended.getKind() == ProcessCall.Kind.SIGNAL && ended.hasValue() ? urgent : usual;

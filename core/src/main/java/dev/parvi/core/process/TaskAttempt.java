@@ -89,6 +89,10 @@ final class TaskAttempt implements StepTicket.Holder {
 
     /** Steps without a limit share one that has the name of their worker, and no numbers. Long ones have another, or they could take all its threads. */
     private void enqueue() {
+        if (host.quarantine(worker.process().name(), entity) != null) {
+            after(WATCHED_EVERY, this::enqueue);
+            return;
+        }
         var task = listed.getTask();
         var shared = worker.process().name() + (task.getTimeoutMillis() > Retry.TIMEOUT_MAX.toMillis() ? "-long" : "");
         var limit = task.hasLimit()

@@ -25,8 +25,8 @@ final class Lane {
     /** With the longest pause, these attempts take a day. */
     private static final int ATTEMPTS_MAX = 300;
 
-    /** Further attempts at a full mailbox do not count. So they never run out, and their pause stays at about a minute. */
-    private static final int MAILBOX_ATTEMPTS_MAX = 7;
+    /** Further attempts at a full mailbox or a quarantine do not count. So they never run out, and their pause stays at about a minute. */
+    private static final int WAITING_ATTEMPTS_MAX = 7;
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Retry.PAUSE_MAX;
@@ -237,7 +237,7 @@ final class Lane {
         if (event != null && ProcessEvents.beginsTurn(StoredCalls.eventIn(event))) isForced = false;
         events.clear();
         attempts++;
-        if (Withheld.fullMailboxOf(cause).isPresent()) attempts = Math.min(attempts, MAILBOX_ATTEMPTS_MAX);
+        if (Withheld.endsByItself(cause)) attempts = Math.min(attempts, WAITING_ATTEMPTS_MAX);
         waitingSince = 0;
         failure = Positions.failureOf(cause);
         reason = Withheld.reasonOf(cause);

@@ -246,7 +246,9 @@ final class Lanes {
     private void start(Lane lane, Tick now) {
         var event = lane.first();
         var idle = isOfProcess && lane.attempts() == 0 ? ProcessWorker.countIdle(lane.events()) : 0;
+        var quarantine = host.quarantine(consumer.name(), lane.entity());
         if (idle > 0) pass(lane, idle, now);
+        else if (event != null && quarantine != null) end(lane, Withheld.quarantined(quarantine), now);
         else if (event == null) {
             var history = host.store().read(lane.entity(), lane.next(), lane.last(), HISTORY_PAGE);
             lane.enter(new Lane.Reading(lane.last(), host.watch(history)));

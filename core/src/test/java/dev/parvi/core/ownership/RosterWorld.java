@@ -7,10 +7,12 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.NotServing;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -90,6 +92,7 @@ final class RosterWorld {
         long clockOffset = 1_800_000_000_000L;
         int reads;
         int promisesAsked;
+        Map<Subject, Suspect.Cause> dangerousCode = Map.of();
 
         private final double speed;
 
@@ -206,6 +209,11 @@ final class RosterWorld {
         @Override
         public boolean hasEnded(StoreMember member) {
             return false;
+        }
+
+        @Override
+        public Map<Subject, Suspect.Cause> dangerousCode() {
+            return dangerousCode;
         }
 
         @Override

@@ -2,14 +2,19 @@ package dev.parvi.runtime.cluster;
 
 import dev.parvi.core.ownership.EvictionText;
 import dev.parvi.core.ownership.MembershipHost.View;
+import dev.parvi.core.ownership.Pauses;
 import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.ownership.SuspectText;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * What is wrong with the cluster as a whole, for the status, the console and {@code parvi explain}.
@@ -20,6 +25,8 @@ import java.util.List;
 public record ClusterFindings(long self, int expected) {
     /** How long an eviction is shown if no node takes its place, and none is expected to. */
     private static final Duration EVICTION_SHOWN = Duration.ofHours(1);
+
+    private static final int SUSPECTS_SHOWN = 3;
 
     public List<Finding> of(View view, Roster roster, Instant now) {
         var findings = new ArrayList<Finding>();
@@ -49,6 +56,30 @@ public record ClusterFindings(long self, int expected) {
                             "The cluster has " + nodes + " of " + expected + " nodes.",
                             "Read the logs of the missing ones. If they were removed, change nodes or contact-points in parvi.node.formation."));
         return findings;
+    }
+
+    /** Returns at most one finding for quarantined code, and one for dangerous code that runs. */
+    public static List<Finding> ofCode(Roster roster, Pauses pauses) {
+        var findings = new ArrayList<Finding>();
+        var quarantined = roster.quarantines();
+        if (!quarantined.isEmpty())
+            findings.add(finding(
+                    "quarantined-code",
+                    firstOf(quarantined, suspect -> SuspectText.quarantined(suspect, pauses.of(suspect))),
+                    "Correct the code. It runs again after the pause, or after parvi quarantine TYPE/ID --end."));
+        var running = roster.runningSuspects();
+        if (!running.isEmpty())
+            findings.add(finding(
+                    "dangerous-code",
+                    firstOf(running, SuspectText::running),
+                    "A thread dump of that node shows the place. If the node ends, the code is quarantined."));
+        return findings;
+    }
+
+    private static String firstOf(List<Suspect> suspects, Function<Suspect, String> sentence) {
+        var more = suspects.size() - SUSPECTS_SHOWN;
+        return suspects.stream().limit(SUSPECTS_SHOWN).map(sentence).collect(Collectors.joining(". ", "", "."))
+                + (more > 0 ? " parvi quarantine lists " + more + " more." : "");
     }
 
     private static Finding finding(String code, String what, String todo) {

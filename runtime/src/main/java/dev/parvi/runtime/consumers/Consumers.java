@@ -20,6 +20,7 @@ import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.sharding.ListedMembers;
+import dev.parvi.sharding.RunningCode;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
@@ -161,7 +162,8 @@ public final class Consumers {
             EntityClient client,
             List<Entity<?, ?>> entities,
             int idBytesMax,
-            Limits limits) {
+            Limits limits,
+            RunningCode code) {
         var byType = new HashMap<String, Entity<?, ?>>();
         entities.forEach(entity -> byType.put(entity.type().name(), entity));
         var threads = Executors.newCachedThreadPool(Daemons.numbered("parvi-consumer"));
@@ -182,6 +184,7 @@ public final class Consumers {
                         threads,
                         new StepThreads(),
                         limits,
+                        code,
                         Cluster.get(system)),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),

@@ -5,11 +5,13 @@ import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.ConsumerMetrics;
+import dev.parvi.sharding.RunningCode;
 import dev.parvi.traces.WorkSpan;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,9 +27,11 @@ class DeliveryLines implements WorkerHost.Observer {
 
     final String consumer;
     final ConsumerMetrics metrics;
+    private final RunningCode running;
     private final Set<String> advice = ConcurrentHashMap.newKeySet();
 
-    DeliveryLines(String consumer) {
+    DeliveryLines(String consumer, RunningCode running) {
+        this.running = running;
         this.consumer = consumer;
         this.metrics = ConsumerMetrics.of(consumer);
     }
@@ -57,17 +61,23 @@ class DeliveryLines implements WorkerHost.Observer {
         metrics.onTimer(latenessMillis);
         var revision = command.origin().event().map(Origin.Event::revision).orElse(timer.revision());
         var name = "timer " + command.type().name() + " " + command.method().name();
-        return new Traced(WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()));
+        return new Traced(
+                WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()),
+                running,
+                new Subject(timer.entity(), consumer));
     }
 
     @Override
     public Activity onDelivery(Logs.Entry event) {
         var trace = event.event().getTrace();
 
-        return new Traced(WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace));
+        return new Traced(
+                WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace),
+                running,
+                new Subject(event.log(), consumer));
     }
 
-    private record Traced(WorkSpan span) implements Activity {
+    private record Traced(WorkSpan span, RunningCode running, Subject subject) implements Activity {
         @Override
         public String traceparent() {
             return span.traceparent();
@@ -75,12 +85,12 @@ class DeliveryLines implements WorkerHost.Observer {
 
         @Override
         public void run(Runnable code) {
-            span.run(code);
+            running.run(subject, () -> span.run(code));
         }
 
         @Override
         public Activity step(String name) {
-            return new Traced(span.part("step " + name));
+            return new Traced(span.part("step " + name), running, subject);
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.parvi.runtime.consumers;
 import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.limits.Limits;
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
@@ -14,6 +15,7 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.SnapshotRecord;
+import dev.parvi.sharding.RunningCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,7 @@ class NodeHost implements TurnHost {
             ExecutorService threads,
             StepThreads steps,
             Limits limits,
+            RunningCode code,
             Cluster cluster) {}
 
     static Tick now() {
@@ -99,6 +102,11 @@ class NodeHost implements TurnHost {
     @Override
     public int idBytesMax() {
         return shared.idBytesMax;
+    }
+
+    @Override
+    public @Nullable String quarantine(String consumer, String entity) {
+        return shared.code.refusal(new Subject(entity, consumer));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.parvi.runtime.consumers;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.sharding.RunningCode;
 import dev.parvi.tasks.BackgroundTask;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,8 +17,8 @@ final class WorkerLog extends DeliveryLines implements AutoCloseable {
     private final BackgroundTask held;
     private final Map<Part, String> blocked = new ConcurrentHashMap<>();
 
-    WorkerLog(String consumer, String slices) {
-        super(consumer);
+    WorkerLog(String consumer, String slices, RunningCode running) {
+        super(consumer, running);
         this.slices = slices;
         metrics.showHeld(slices, 0);
         metrics.showStopped(slices, false);

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.history;
 
 import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.ownership.Subject;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -52,6 +53,8 @@ public final class AvailableQueries {
     }
 
     CompletableFuture<Available> ask(EntityCommand query, long minRevision, EntityClient owner) {
+        if (ownership.refusal(Subject.of(query.entity())) != null)
+            return owner.ask(query).thenApply(outcome -> new Available(outcome, false));
         var kept = entities.inMemory(query).filter(version -> version.shownRevision() >= minRevision);
         if (kept.isEmpty()) return current(query, owner);
         // On Cassandra, the owner of an entity without events needs the store despite its lease.
@@ -104,8 +107,11 @@ public final class AvailableQueries {
         try {
             var entity = types.get(query.type().name());
             if (entity != null)
-                result.complete(
-                        replayer.current(entity, query.id(), replyBytesMax).answer(query, Instant.now()));
+                entities.runningCode()
+                        .run(
+                                Subject.of(query.entity()),
+                                () -> result.complete(replayer.current(entity, query.id(), replyBytesMax)
+                                        .answer(query, Instant.now())));
         } catch (RuntimeException unread) {
             LOG.debug("{} was not read from the store", query.entity(), unread);
         } finally {

@@ -15,6 +15,7 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,8 +57,11 @@ public record NodeComponents(
 
     List<Finding> findings() {
         var expected = ClusterSizeSettings.from(system.settings().config()).nodes();
-        return new ClusterFindings(inStore.id(), expected)
-                .of(inStore.view(), inStore.membership().roster(), Instant.now());
+        var roster = inStore.membership().roster();
+        var findings =
+                new ArrayList<>(new ClusterFindings(inStore.id(), expected).of(inStore.view(), roster, Instant.now()));
+        findings.addAll(ClusterFindings.ofCode(roster, inStore.pauses()));
+        return findings;
     }
 
     /** Returns the URL of the store without a user, a password or parameters. */

@@ -2,10 +2,14 @@ package dev.parvi.runtime.membership;
 
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.ownership.Observations;
+import dev.parvi.core.ownership.Pauses;
 import dev.parvi.core.ownership.Quorums;
+import dev.parvi.core.ownership.Subject;
+import dev.parvi.core.ownership.SuspectText;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.StoreMember;
+import dev.parvi.protobuf.Suspect;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +43,8 @@ public final class NodeMembership extends MembershipThread {
     private volatile @Nullable Seen seen;
     private volatile Supplier<Observations> observations = () -> Observations.NONE;
     private volatile Consumer<Eviction> onEvicted = eviction -> {};
+    private volatile Supplier<Map<Subject, Suspect.Cause>> dangerousCode = Map::of;
+    private volatile Pauses pauses = Pauses.DEFAULT;
 
     private NodeMembership(
             ActorSystem system,
@@ -75,6 +81,27 @@ public final class NodeMembership extends MembershipThread {
     public void watchWith(Supplier<Observations> detector, Consumer<Eviction> removal) {
         onEvicted = removal;
         observations = detector;
+    }
+
+    /** Connects the code that this node runs. Call it before the node joins. */
+    public void watchCode(Supplier<Map<Subject, Suspect.Cause>> dangerous, Pauses ofQuarantines) {
+        pauses = ofQuarantines;
+        dangerousCode = dangerous;
+    }
+
+    @Override
+    public Map<Subject, Suspect.Cause> dangerousCode() {
+        return dangerousCode.get();
+    }
+
+    @Override
+    public Pauses pauses() {
+        return pauses;
+    }
+
+    @Override
+    public void onQuarantined(Suspect suspect) {
+        LOG.warn("{}", SuspectText.quarantined(suspect, pauses.of(suspect)));
     }
 
     @Override

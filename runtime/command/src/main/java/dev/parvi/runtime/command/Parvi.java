@@ -6,6 +6,7 @@ import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.LimitsCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
+import dev.parvi.runtime.ask.QuarantineCommand;
 import dev.parvi.runtime.ask.RetentionCommand;
 import dev.parvi.runtime.ask.TopCommand;
 import dev.parvi.runtime.command.copy.BackupCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.ParseResult;
             TopCommand.class,
             ProcessesCommand.class,
             LimitsCommand.class,
+            QuarantineCommand.class,
             ConsumersCommand.class,
             RetentionCommand.class,
             HistoryCommand.class,
