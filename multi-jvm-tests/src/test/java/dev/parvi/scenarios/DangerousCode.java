@@ -39,6 +39,8 @@ public final class DangerousCode {
     static final int FILLS_HEAP = 902;
     /** The memory is never free again, so the node ends. */
     static final int LEAKS = 903;
+    /** Much garbage, and an error without a full heap. */
+    static final int HARMLESS = 904;
 
     private static final Queue<long[]> LEAK = new ConcurrentLinkedQueue<>();
     /** An entity has no settings, so it uses those of the process. */
@@ -61,7 +63,20 @@ public final class DangerousCode {
         for (var each : classes) jar.write((each.getName() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
+    private static void wasteMemory() {
+        for (var bytes = 0L; bytes < 3 * Runtime.getRuntime().maxMemory(); bytes += 8_000) {
+            LEAK.add(new long[1_000]);
+            LEAK.clear();
+        }
+        try {
+            LEAK.add(new long[Integer.MAX_VALUE / 2]);
+        } catch (OutOfMemoryError tooLarge) {
+            // The command continues without the array.
+        }
+    }
+
     private static void misbehave(long amount) {
+        if (amount == HARMLESS) wasteMemory();
         while (amount == BLOCKS && Files.exists(bug))
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
         if ((amount != FILLS_HEAP && amount != LEAKS) || !Files.exists(bug)) return;

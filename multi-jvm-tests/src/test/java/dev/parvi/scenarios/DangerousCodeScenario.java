@@ -35,7 +35,7 @@ final class DangerousCodeScenario {
     @Test
     void a_command_that_fills_the_heap_ends_only_one_node() throws IOException {
         try (var site = new Site(TestStore.CASSANDRA, folder)) {
-            var cluster = start(site, 3);
+            var cluster = start(site, 3, "--set=parvi.sharding.quarantine-retry=5m");
             var api = NodeApi.of(cluster);
             requireOthersServed(api);
 
@@ -49,7 +49,7 @@ final class DangerousCodeScenario {
                 if (node.isAlive()) {
                     awaitQuarantine(
                             node,
-                            "The code of ledger/to is quarantined for 2 minutes, because it has filled the heap of");
+                            "The code of ledger/to is quarantined for 20 minutes, because it has filled the heap of");
                     assertThat(Files.readString(node.log())).contains("ledger/to is quarantined");
                 }
             var refusal = TestNode.send("GET", api.node().url() + "/ledger/to", "", "Request-Timeout", "2");
@@ -94,6 +94,10 @@ final class DangerousCodeScenario {
         try (var site = new Site(TestStore.SQLITE, folder)) {
             var cluster = start(site, 1);
             var api = NodeApi.of(cluster);
+
+            api.post("/ledger/to-wasteful/add", amount(DangerousCode.HARMLESS));
+            awaitTotal(api, "to-wasteful", DangerousCode.HARMLESS);
+            assertThat(Files.readString(api.node().log())).doesNotContain("quarantined");
 
             for (var n = 0; n < HANGING; n++) api.post("/ledger/from" + n + "/add", amount(DangerousCode.BLOCKS));
             for (var n = 0; n < HANGING; n++) api.post("/ledger/from-well" + n + "/add", amount(1));

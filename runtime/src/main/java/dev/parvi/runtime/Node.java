@@ -200,6 +200,14 @@ public final class Node implements AutoCloseable {
         return Objects.requireNonNull(components.clients().local());
     }
 
+    /** Begins to end all quarantines of code. Call it when all nodes have new code. */
+    public void endQuarantines() {
+        var membership = components.inStore().membership();
+        for (var suspect : membership.roster().quarantines()) {
+            var unused = membership.endQuarantine(suspect.getEntity());
+        }
+    }
+
     /** Returns the metrics in Prometheus' format. */
     public String metrics() {
         return components.metrics().text();

@@ -26,7 +26,7 @@ import scala.Option;
 final class EntityMailbox extends UnboundedDequeBasedMailbox.MessageQueue {
     static final String ID = "pekko.actor.entity-mailbox";
 
-    private static final String BUSY = "the code of the entity has not returned from an earlier call";
+    private static final String BUSY = "the code of the entity has not returned yet";
     private static final long NEVER = Long.MIN_VALUE;
 
     private volatile long refusesFromNanos = NEVER;

@@ -39,7 +39,7 @@ public final class RunningCode {
         return ownership.refusal(subject);
     }
 
-    /** Runs code outside of an entity's actor. The code of a consumer may block, so only its use of the heap counts. */
+    /** Runs code that may wait, such as that of a consumer. Only its use of the heap counts. */
     public void run(Subject subject, Runnable code) {
         var call = begin(subject, null, null);
         try {
@@ -104,7 +104,9 @@ public final class RunningCode {
         private final @Nullable PendingCommand pending;
         private final @Nullable EntityMailbox mailbox;
         private final HeapUse.Share share = heap.begin();
+        private final Thread thread = Thread.currentThread();
         private int reports;
+        private boolean isConvicted;
         private boolean hasEnded;
         private volatile boolean isAbandoned;
 
@@ -115,19 +117,29 @@ public final class RunningCode {
         }
 
         private synchronized boolean isEndless() {
-            return reports >= ENDLESS_REPORTS && subject.consumer().isEmpty();
+            return reports >= ENDLESS_REPORTS && (pending != null || mailbox != null);
         }
+        /** The next owner must not lose a thread to the same command, so it gets the time until the next report to read the quarantine. */
 
-        /** The quarantine keeps the next owner from losing a thread to the same command. */
         private synchronized void onReport() {
             reports++;
-            if (hasEnded || isAbandoned || !isEndless() || mailbox == null || !mailbox.isStopAwaited()) return;
-            ownership.quarantine(subject, Cause.DOES_NOT_RETURN);
+            if (hasEnded || isAbandoned || !isEndless()) return;
+            if (reports == ENDLESS_REPORTS) log.warn("The code of {} does not return", subject, place());
+            if (mailbox == null || !mailbox.isStopAwaited()) return;
+            if (!isConvicted) {
+                isConvicted = true;
+                ownership.quarantine(subject, Cause.DOES_NOT_RETURN);
+                return;
+            }
             isAbandoned = true;
-            log.warn(
-                    "{} must leave this node, but its code does not return; that thread is lost until it does",
-                    subject);
+            log.warn("{} leaves this node; its thread runs on until its code returns or the process ends", subject);
             mailbox.abandon();
+        }
+
+        private Throwable place() {
+            var place = new IllegalStateException("the thread " + thread.getName() + " is here");
+            place.setStackTrace(thread.getStackTrace());
+            return place;
         }
 
         /** After this, the actor is not abandoned any more. If the heap is still full and this method fails, the call remains a suspect. */

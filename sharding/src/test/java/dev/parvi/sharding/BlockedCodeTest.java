@@ -104,8 +104,10 @@ class BlockedCodeTest {
         stopper.watch(entity);
         entity.tell(EntityStop.STOP, stopper.getRef());
         node.running().report(System.nanoTime());
-        stopper.expectTerminated(SOON, entity);
         assertThat(quarantined).containsOnlyKeys(A);
+        assertThat(node.counts().live()).isOne();
+        node.running().report(System.nanoTime());
+        stopper.expectTerminated(SOON, entity);
         assertThat(node.counts().live()).isZero();
 
         journal.letGo();
@@ -127,7 +129,7 @@ class BlockedCodeTest {
         entity.tell(new TimedCommand(command("a", "Read", BLOCKS, ""), System.nanoTime()), caller.getRef());
         isBlocked.join();
         entity.tell(EntityStop.STOP, ActorRef.noSender());
-        for (var second = 0; second < 10; second++) node.running().report(System.nanoTime());
+        for (var second = 0; second < 11; second++) node.running().report(System.nanoTime());
 
         caller.watch(entity);
         mayReturn.complete(null);

@@ -135,7 +135,7 @@ public final class StoreMembership implements Ownership {
         return roster.quarantines().size();
     }
 
-    /** Ends the quarantines of an entity, and of the consumers for it. Completes with false if there is none. The caller must set a time limit. */
+    /** Ends the quarantines of an entity, and of the consumers for it. Completes with false if there is none. It waits for the store, unless the caller completes it. */
     public CompletableFuture<Boolean> endQuarantine(String entity) {
         var result = new CompletableFuture<Boolean>();
         step(now -> suspects.pardon(entity, roster, result));
@@ -278,7 +278,8 @@ public final class StoreMembership implements Ownership {
         if (!isReading && (isRound || isAsked)) read(now);
         if (isAppending || !mayAppend) return;
         if (state == State.OUTSIDE) enter(view, now);
-        else if (state == State.LEAVING) append(roster.leftBy(self.getId()), now);
+        else if (state == State.LEAVING)
+            append(suspects.next(roster, rank(view), now).orElseGet(() -> roster.leftBy(self.getId())), now);
         else if (view.status() != Status.DOWN) maintain(view, now);
     }
 

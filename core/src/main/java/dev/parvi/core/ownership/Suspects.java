@@ -63,13 +63,12 @@ final class Suspects {
         else pardons.add(new Pardon(quarantines, result));
     }
 
-    /** Code that runs elsewhere is refused too, because work can arrive here before the roster shows the loss of that node. */
+    /** Code that fills another heap is refused too, because work can arrive here before the roster shows the loss of that node. */
     void onRoster(Roster roster, Tick now) {
         var refused = new HashMap<Subject, String>();
         var quarantines = roster.quarantines();
         for (var suspect : roster.list().getSuspectsList())
-            if (suspect.getStage() == Stage.QUARANTINED
-                    || (suspect.getStage() == Stage.RUNNING && suspect.getNode() != self.getId()))
+            if (quarantines.contains(suspect) || fillsOtherHeap(suspect))
                 refused.put(Subject.of(suspect), SuspectText.refusal(Subject.of(suspect), suspect.getCause()));
         refusals = refused;
         for (var suspect : quarantines) {
@@ -80,6 +79,12 @@ final class Suspects {
         for (var pardon : pardons)
             if (pardon.quarantines.stream().noneMatch(quarantines::contains)) pardon.result.complete(true);
         pardons.removeIf(pardon -> pardon.result.isDone());
+    }
+
+    private boolean fillsOtherHeap(Suspect suspect) {
+        return suspect.getStage() == Stage.RUNNING
+                && suspect.getCause() == Cause.FILLS_HEAP
+                && suspect.getNode() != self.getId();
     }
 
     /**

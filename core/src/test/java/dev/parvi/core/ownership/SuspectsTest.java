@@ -68,6 +68,16 @@ final class SuspectsTest {
         assertThat(isRefused()).isFalse();
     }
 
+    /** No pause would end such a refusal. */
+    @Test
+    void a_query_that_hangs_on_an_earlier_owner_does_not_lock_the_entity() {
+        nodes.get(0).dangerousCode = Map.of(LARGE, Cause.DOES_NOT_RETURN);
+        world.run(2_000);
+
+        assertThat(world.roster().runningSuspects()).hasSize(1);
+        assertThat(isRefused()).isFalse();
+    }
+
     @Test
     void pauses_end_by_themselves_and_grow_whatever_the_clocks_show() {
         var minutes = new ArrayList<Long>();
@@ -105,6 +115,18 @@ final class SuspectsTest {
         assertThat(nodes).allMatch(each -> each.membership.refusal(LARGE) != null);
         world.run(Duration.ofMinutes(2).toMillis());
         assertThat(isRefused()).isFalse();
+    }
+
+    @Test
+    void a_node_records_its_convictions_before_it_leaves() {
+        var node = nodes.remove(0);
+
+        node.membership.quarantine(LARGE, Cause.DOES_NOT_RETURN);
+        var left = node.membership.leave();
+        world.run(1_000);
+
+        assertThat(left).isCompleted();
+        assertThat(isRefused()).isTrue();
     }
 
     @Test

@@ -69,10 +69,11 @@ public record ClusterFindings(long self, int expected) {
                     "Correct the code. It runs again after the pause, or after parvi quarantine TYPE/ID --end."));
         var running = roster.runningSuspects();
         if (!running.isEmpty())
-            findings.add(finding(
-                    "dangerous-code",
-                    firstOf(running, SuspectText::running),
-                    "A thread dump of that node shows the place. If the node ends, the code is quarantined."));
+            findings.add(
+                    finding(
+                            "dangerous-code",
+                            firstOf(running, SuspectText::running),
+                            "The log of that node shows where. Only a restart of the node stops the code, and quarantines it."));
         return findings;
     }
 

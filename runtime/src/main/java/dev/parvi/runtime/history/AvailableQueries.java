@@ -106,7 +106,7 @@ public final class AvailableQueries {
     private void replay(EntityCommand query, CompletableFuture<CommandOutcome> result) {
         try {
             var entity = types.get(query.type().name());
-            if (entity != null)
+            if (entity != null && ownership.refusal(Subject.of(query.entity())) == null)
                 entities.runningCode()
                         .run(
                                 Subject.of(query.entity()),

@@ -61,7 +61,11 @@ public final class QuarantineRoutes {
                 .join();
         if (wasQuarantined == null)
             return Answer.problem(504, "outcome-unknown", "The store has not confirmed the end of the quarantine.");
-        if (!wasQuarantined) return Answer.problem(404, "not-held", "No code of \"" + entity + "\" is quarantined.");
+        if (!wasQuarantined)
+            return Answer.problem(
+                    404,
+                    "not-held",
+                    "No code of \"" + entity + "\" is quarantined. Code that still runs ends only with its node.");
         LOG.info("An operator has ended the quarantine of {}", entity.replaceAll("\\p{Cc}", "?"));
         return Answer.json(200, json -> json.writeStringField("entity", entity));
     }

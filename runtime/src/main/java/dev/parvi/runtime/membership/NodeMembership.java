@@ -101,7 +101,7 @@ public final class NodeMembership extends MembershipThread {
 
     @Override
     public void onQuarantined(Suspect suspect) {
-        LOG.warn("{}", SuspectText.quarantined(suspect, pauses.of(suspect)));
+        LOG.warn("{}; parvi quarantine TYPE/ID --end ends that", SuspectText.quarantined(suspect, pauses.of(suspect)));
     }
 
     @Override

@@ -162,6 +162,7 @@ public final class DevServer implements AutoCloseable {
         var started = Node.start(config, instances);
         node = started;
         started.awaitReady();
+        started.endQuarantines();
         forwarder.forwardTo(started.http());
         if (served == null) announcement.accept(started, forwarder.address());
         Daemons.of("parvi-node-end", () -> reportEnd(started)).start();
