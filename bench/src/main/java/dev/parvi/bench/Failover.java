@@ -52,7 +52,7 @@ record Failover(AccountCluster cluster, int accounts) {
         var request = PeerRequest.DEPOSIT.of("f" + account);
         var url = URI.create(cluster.urls().get(account % (AccountCluster.NODES - 1)) + request.path());
         var begun = System.nanoTime();
-        while (!isAnswered(url, request.body(), key)) {
+        while (!isAnswered(url, request.body(), key, ATTEMPT_MILLIS)) {
             if (System.nanoTime() - begun > COMMAND_MAX.toNanos())
                 throw new IllegalStateException("no answer from " + url);
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
@@ -60,10 +60,10 @@ record Failover(AccountCluster cluster, int accounts) {
         return System.nanoTime() - begun;
     }
 
-    private static boolean isAnswered(URI url, String body, String key) {
+    static boolean isAnswered(URI url, String body, String key, int millis) {
         try {
             var call = (HttpURLConnection) url.toURL().openConnection();
-            call.setReadTimeout(ATTEMPT_MILLIS);
+            call.setReadTimeout(millis);
             call.setRequestProperty("Accept", "application/json");
             call.setRequestProperty("Content-Type", "application/json");
             call.setRequestProperty("Idempotency-Key", key);

@@ -115,7 +115,7 @@ final class PekkoBench implements Callable<Integer> {
         }
     }
 
-    private static void createTables(CassandraServers ring, String keyspace) {
+    static void createTables(CassandraServers ring, String keyspace) {
         var stock = CassandraBench.STOCK;
         var config = ConfigFactory.parseMap(
                 Map.of(stock + ".journal.keyspace", keyspace, stock + ".snapshot.keyspace", keyspace));

@@ -4,10 +4,19 @@ import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.process.ProcessContext;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The entities of the benchmarks of retention and processes. */
+/** The entities of the benchmarks of retention, processes and faults. */
 public final class Meters {
+    private static final Queue<long[]> LEAK = new ConcurrentLinkedQueue<>();
+
     private Meters() {}
+
+    /** Never returns, and never frees its memory. */
+    public static RuntimeException fillHeap() {
+        while (true) LEAK.add(new long[100]);
+    }
 
     private static Reading sum(Reading state, Added event) {
         return Reading.newBuilder()
@@ -24,6 +33,18 @@ public final class Meters {
         @Override
         protected Reading added(Reading state, Added event) {
             return sum(state, event);
+        }
+    }
+
+    public static final class Greedy extends UnboundedEntity {
+        @Override
+        protected Effect<Reading> add(Reading state, Reading command, CommandContext context) {
+            throw fillHeap();
+        }
+
+        @Override
+        protected Reading added(Reading state, Added event) {
+            return state;
         }
     }
 

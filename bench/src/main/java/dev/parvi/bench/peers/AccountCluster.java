@@ -1,5 +1,7 @@
 package dev.parvi.bench.peers;
 
+import dev.parvi.bench.meters.Meters;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.runtime.command.Parvi;
@@ -11,16 +13,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Three nodes with accounts on Cassandra, either Parvi with all its samples or {@link PlainPekko}. All JVMs have the same options. */
 public final class AccountCluster implements AutoCloseable {
     public static final int NODES = 3;
 
+    private static final String OUTBOUND = "pekko.remote.artery.advanced.tcp.outbound-client-hostname=";
+
     private final Processes processes;
     private final CassandraServers ring;
     private final String keyspace;
     private final List<Integer> ports = freePorts();
+    private IntFunction<List<String>> launchers = node -> List.of();
+    private boolean isApart;
 
     public AccountCluster(Path folder, CassandraServers ring, String keyspace) throws IOException {
         this.processes = new Processes(Files.createDirectories(folder));
@@ -28,12 +37,28 @@ public final class AccountCluster implements AutoCloseable {
         this.keyspace = keyspace;
     }
 
+    /**
+     * Lets the nodes start as if on separate machines: each has its own address and folder, and the timeouts of the production overlay.
+     *
+     * @param launcher returns the command that starts the JVM of a node
+     */
+    public void keepApart(IntFunction<List<String>> launcher) {
+        launchers = launcher;
+        isApart = true;
+    }
+
+    /** Returns the address of a node that is kept apart. */
+    public static String hostOf(int node) {
+        return "127.0.1." + (node + 1);
+    }
+
     /** @param classPath has the release and its samples */
     public void startParvi(String classPath, boolean projects) throws IOException, InterruptedException {
         var all = projects ? classPath + File.pathSeparator + projection() : classPath;
+        if (isApart) all += File.pathSeparator + greedyEntity();
         var management = freePorts();
         for (var n = 0; n < NODES; n++) {
-            start(List.of(
+            var arguments = new ArrayList<>(List.of(
                     "-cp",
                     all,
                     Parvi.class.getName(),
@@ -43,15 +68,55 @@ public final class AccountCluster implements AutoCloseable {
                     "--management-port",
                     "" + management.get(n),
                     "--data",
-                    processes.folder("data").toString(),
+                    processes.folder(isApart ? "data" + n : "data").toString(),
                     "--store",
                     "cassandra://" + address() + "/" + keyspace,
                     "--set=parvi.persistence.auto-migrate=on",
                     "--set=parvi.node.formation.nodes=" + NODES));
+            if (isApart) arguments.addAll(parviApart(n, management));
+            start(n, arguments);
             // Only one node at a time can create Cassandra's tables.
             if (n == 0) processes.awaitAnswer("GET", urls().get(0) + "/openapi.json", "");
         }
         for (var port : management) processes.awaitAnswer("GET", "http://127.0.0.1:" + port + "/ready", "");
+    }
+
+    private static List<String> parviApart(int node, List<Integer> management) {
+        var contactPoints = IntStream.range(0, NODES).mapToObj(n -> hostOf(n) + ":" + management.get(n));
+        return Stream.of(
+                        "parvi.node.overlay=production",
+                        "parvi.node.warm-up=0s",
+                        "parvi.node.cluster=bench",
+                        "parvi.node.host=" + hostOf(node),
+                        "parvi.node.management.host=0.0.0.0",
+                        "parvi.node.formation.contact-points=" + contactPoints.collect(Collectors.joining(",")),
+                        "parvi.security.clients=open",
+                        "parvi.security.operators=open",
+                        OUTBOUND + hostOf(node))
+                .map(setting -> "--set=" + setting)
+                .toList();
+    }
+
+    /** The last property of a name counts. */
+    private static List<String> pekkoApart(int node, int seed) {
+        return Stream.of(
+                        "pekko.remote.artery.canonical.hostname=" + hostOf(node),
+                        "pekko.cluster.seed-nodes.0=pekko://bank@" + hostOf(0) + ":" + seed,
+                        "pekko.cluster.min-nr-of-members=2",
+                        "pekko.cluster.failure-detector.heartbeat-interval=1s",
+                        "pekko.cluster.failure-detector.acceptable-heartbeat-pause=3s",
+                        "pekko.cluster.split-brain-resolver.stable-after=6s",
+                        "pekko.coordinated-shutdown.exit-jvm=on",
+                        OUTBOUND + hostOf(node))
+                .map(setting -> "-D" + setting)
+                .toList();
+    }
+
+    private Path greedyEntity() throws IOException {
+        Files.writeString(
+                processes.folder("greedy/META-INF/services").resolve(Entity.class.getName()),
+                Meters.Greedy.class.getName());
+        return processes.folder("greedy");
     }
 
     private Path projection() throws IOException {
@@ -92,14 +157,15 @@ public final class AccountCluster implements AutoCloseable {
                     "" + ports.get(n),
                     tags ? "" + NODES : "0"));
             if (projects) arguments.add("" + n);
-            start(arguments);
+            if (isApart) arguments.addAll(arguments.indexOf("-cp"), pekkoApart(n, seed));
+            start(n, arguments);
         }
         var first = PeerRequest.DEPOSIT.of("first");
         for (var url : urls()) processes.awaitAnswer(first.method(), url + first.path(), first.body());
     }
 
-    private void start(List<String> arguments) throws IOException {
-        processes.start(Stream.of(List.of(Processes.JAVA), Processes.jvmOfNode(NODES), arguments)
+    private void start(int node, List<String> arguments) throws IOException {
+        processes.start(Stream.of(launchers.apply(node), List.of(Processes.JAVA), Processes.jvmOfNode(NODES), arguments)
                 .flatMap(List::stream)
                 .toArray(String[]::new));
     }

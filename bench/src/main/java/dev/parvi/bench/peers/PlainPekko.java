@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.bench.meters.Meters;
 import dev.parvi.bench.plain.PlainDeposit;
 import dev.parvi.samples.bank.Deposited;
 import java.io.IOException;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * idempotency keys. System properties have the addresses.
  */
 public final class PlainPekko extends AllDirectives {
+    /** The account whose code fills the heap. */
+    public static final String GREEDY = "greedy";
+
     private static final int SHARDS = 128;
     private static final int SNAPSHOT_EVENTS = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -148,6 +152,7 @@ public final class PlainPekko extends AllDirectives {
         }
 
         private void deposit(PlainDeposit command) {
+            if (command.getId().equals(GREEDY)) throw Meters.fillHeap();
             var event = Deposited.newBuilder().setAmount(command.getAmount()).build();
             Object stored = tags == 0
                     ? event

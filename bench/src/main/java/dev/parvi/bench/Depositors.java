@@ -1,0 +1,80 @@
+package dev.parvi.bench;
+
+import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.PeerRequest;
+import java.net.URI;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** One client for each of 30 accounts. Each deposits once a second through any running node, and waits three seconds for the answer. */
+final class Depositors implements AutoCloseable {
+    private static final int ACCOUNTS = 30;
+    private static final int ANSWER_MILLIS = 3_000;
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final AccountCluster cluster;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicLong lastFailureNanos = new AtomicLong(System.nanoTime());
+
+    Depositors(AccountCluster cluster) {
+        this.cluster = cluster;
+        for (var account = 0; account < ACCOUNTS; account++)
+            repeat(PeerRequest.DEPOSIT.of("a" + account), () -> lastFailureNanos.set(System.nanoTime()));
+    }
+
+    /** Adds a client whose failures do not count. */
+    void repeat(PeerRequest request) {
+        repeat(request, () -> {});
+    }
+
+    private void repeat(PeerRequest request, Runnable onFailure) {
+        threads.execute(() -> {
+            while (!threads.isShutdown()) {
+                if (!isAnswered(request)) onFailure.run();
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        });
+    }
+
+    private boolean isAnswered(PeerRequest request) {
+        var running = running();
+        if (running.length == 0) return false;
+        var node = cluster.urls().get(running[ThreadLocalRandom.current().nextInt(running.length)]);
+        return Failover.isAnswered(
+                URI.create(node + request.path()),
+                request.body(),
+                UUID.randomUUID().toString(),
+                ANSWER_MILLIS);
+    }
+
+    private int[] running() {
+        return IntStream.range(0, AccountCluster.NODES)
+                .filter(node -> cluster.nodes().get(node).isAlive())
+                .toArray();
+    }
+
+    long lastFailureNanos() {
+        return lastFailureNanos.get();
+    }
+
+    /** Waits until no deposit has failed for a while. Returns false if one fails after the limit, or no node is left. */
+    boolean awaitQuiet(Duration quiet, Duration limit) throws InterruptedException {
+        var begun = System.nanoTime();
+        while (System.nanoTime() - Math.max(begun, lastFailureNanos()) < quiet.toNanos()) {
+            if (lastFailureNanos() - begun > limit.toNanos() || running().length == 0) return false;
+            Thread.sleep(200);
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}
