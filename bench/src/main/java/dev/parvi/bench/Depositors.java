@@ -2,6 +2,8 @@ package dev.parvi.bench;
 
 import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.bench.peers.PeerRequest;
+import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.UUID;
@@ -57,6 +59,22 @@ final class Depositors implements AutoCloseable {
         return IntStream.range(0, AccountCluster.NODES)
                 .filter(node -> cluster.nodes().get(node).isAlive())
                 .toArray();
+    }
+
+    /** Returns the number of nodes that send no response at all. */
+    long lostNodes() {
+        return cluster.urls().stream().filter(url -> !responds(url)).count();
+    }
+
+    private static boolean responds(String url) {
+        try {
+            var call = (HttpURLConnection) URI.create(url).toURL().openConnection();
+            call.setConnectTimeout(ANSWER_MILLIS);
+            call.setReadTimeout(ANSWER_MILLIS);
+            return call.getResponseCode() > 0;
+        } catch (IOException refusedOrLate) {
+            return false;
+        }
     }
 
     long lastFailureNanos() {

@@ -63,6 +63,7 @@ record Failover(AccountCluster cluster, int accounts) {
     static boolean isAnswered(URI url, String body, String key, int millis) {
         try {
             var call = (HttpURLConnection) url.toURL().openConnection();
+            call.setConnectTimeout(millis);
             call.setReadTimeout(millis);
             call.setRequestProperty("Accept", "application/json");
             call.setRequestProperty("Content-Type", "application/json");

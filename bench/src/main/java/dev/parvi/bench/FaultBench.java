@@ -86,7 +86,7 @@ final class FaultBench implements Callable<Integer> {
                                 : PeerRequest.DEPOSIT.of(PlainPekko.GREEDY));
             fault.begin(cluster, firewall);
             var isServed = clients.awaitQuiet(QUIET, Duration.ofSeconds(seconds));
-            var lost = cluster.nodes().stream().filter(node -> !node.isAlive()).count();
+            var lost = clients.lostNodes();
             var served = isServed
                     ? Math.round(Math.max(0, clients.lastFailureNanos() - begun) / 1e9) + " s"
                     : lost == AccountCluster.NODES ? "never" : "over " + seconds + " s";

@@ -5,6 +5,8 @@ import dev.parvi.tasks.Daemons;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * <p>Threads that die of an {@link OutOfMemoryError} release some memory, and may leave a node that neither works nor ends. More must
  * therefore be free after such an error. A soft reference reveals it, because the JVM clears all of them before it throws one. If a thread dies
  * without the memory to report it, the process ends at once: the node may have lost any of its threads by then.
+ *
+ * <p>In a large heap, one failed allocation can take minutes, because each waiting thread causes its own collections first. A second thread therefore
+ * allocates nothing, and ends the process when it does little but collect a full heap.
  */
 final class HeapWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -31,6 +36,9 @@ final class HeapWatch {
     private static final int SHARE = 256;
 
     private static final int SHARE_AFTER_ERROR = 16;
+
+    private static final Duration WINDOW = Duration.ofSeconds(3);
+    private static final int COLLECTING_PERCENT_MAX = 90;
 
     // Initialized early, because there is no memory for them, or for class loading, once the heap is full.
     private static final int EXIT_CODE = StartFailure.Exit.MACHINE.code();
@@ -48,6 +56,40 @@ final class HeapWatch {
         Thread.setDefaultUncaughtExceptionHandler(HeapWatch::report);
         var sentinel = new SoftReference<>(new Object());
         Daemons.of("parvi-heap", () -> watch(sentinel)).start();
+        Daemons.of("parvi-collections", HeapWatch::watchCollections).start();
+    }
+
+    private static void watchCollections() {
+        try {
+            // A short command ends before it needs the beans, which take long to load.
+            Thread.sleep(WINDOW.toMillis());
+            var collectors = ManagementFactory.getGarbageCollectorMXBeans().toArray(GarbageCollectorMXBean[]::new);
+            for (var windows = 0; windows < FAILURES_MAX; ) windows = isThrashing(collectors) ? windows + 1 : 0;
+            terminate();
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for one window. */
+    private static boolean isThrashing(GarbageCollectorMXBean[] collectors) throws InterruptedException {
+        var begun = System.nanoTime();
+        var collected = collectionMillis(collectors);
+        Thread.sleep(WINDOW.toMillis());
+        var percent = 100 * (collectionMillis(collectors) - collected) / ((System.nanoTime() - begun) / 1_000_000);
+        return percent >= COLLECTING_PERCENT_MAX
+                && freeBytes() < Runtime.getRuntime().maxMemory() / SHARE_AFTER_ERROR;
+    }
+
+    private static long collectionMillis(GarbageCollectorMXBean[] collectors) {
+        var millis = 0L;
+        for (var collector : collectors) millis += collector.getCollectionTime();
+        return millis;
+    }
+
+    private static long freeBytes() {
+        var runtime = Runtime.getRuntime();
+        return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
     }
 
     /** The logger is not a constant, because a command sets up the log only later. */
@@ -89,8 +131,7 @@ final class HeapWatch {
 
     private static boolean hasRoom(int share) {
         var runtime = Runtime.getRuntime();
-        var free = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
-        if (free > runtime.maxMemory() / SUFFICIENT_SHARE) return true;
+        if (freeBytes() > runtime.maxMemory() / SUFFICIENT_SHARE) return true;
         var pieces = (int) Math.max(1, runtime.maxMemory() / share / PIECE_BYTES);
         try {
             var room = new byte[pieces][];

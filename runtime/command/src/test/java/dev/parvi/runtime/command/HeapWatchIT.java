@@ -42,6 +42,28 @@ class HeapWatchIT {
         }
     }
 
+    @Test
+    void the_process_ends_if_it_only_collects_a_nearly_full_heap() throws InterruptedException {
+        var options = List.of("-Xmx64m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"));
+        try (var child = ChildJvm.start(folder, options, Thrashing.class)) {
+            assertThat(child.awaitExit(TIMEOUT.multipliedBy(2))).isEqualTo(StartFailure.Exit.MACHINE.code());
+            assertThat(child.out()).contains("the heap is full");
+        }
+    }
+
+    /** No allocation ever fails. */
+    static final class Thrashing {
+        private static Object[] taken = {};
+
+        public static void main(String[] arguments) {
+            HeapWatch.start();
+            var runtime = Runtime.getRuntime();
+            for (var end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; System.gc())
+                while (runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory() > runtime.maxMemory() / 20)
+                    for (var n = 0; n < 1_000; n++) taken = new Object[] {taken, new long[10]};
+        }
+    }
+
     /** A thread fills the heap to its last byte, and dies of it. All memory is then released at once. */
     static final class DyingThread {
         private static Object[] taken = {};
