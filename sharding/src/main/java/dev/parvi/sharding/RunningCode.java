@@ -119,8 +119,8 @@ public final class RunningCode {
         private synchronized boolean isEndless() {
             return reports >= ENDLESS_REPORTS && (pending != null || mailbox != null);
         }
-        /** The next owner must not lose a thread to the same command, so it gets the time until the next report to read the quarantine. */
 
+        /** The next owner must not lose a thread to the same command, so it gets the time until the next report to read the quarantine. */
         private synchronized void onReport() {
             reports++;
             if (hasEnded || isAbandoned || !isEndless()) return;
