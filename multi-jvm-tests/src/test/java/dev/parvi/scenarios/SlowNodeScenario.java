@@ -45,7 +45,9 @@ class SlowNodeScenario {
         assertThat(cluster.nodes())
                 .filteredOn(TestNode::isAlive)
                 .hasSize(2)
-                .anyMatch(node -> node.logged().contains("is broken, too slow, or loses packets"));
+                // The words depend on whether the slow node has reported its own links in time.
+                .allSatisfy(node ->
+                        assertThat(node.logged()).containsAnyOf("it answers later than", "too slow, or loses packets"));
     }
 
     @Test

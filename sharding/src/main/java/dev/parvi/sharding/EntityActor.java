@@ -5,8 +5,8 @@ import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.outcomes.Sequencer;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.ownership.EntityProgress;
-import dev.parvi.core.ownership.Subject;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.CommandOutcome;
@@ -156,7 +156,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     @Override
     public <T> T runCode(@Nullable PendingCommand pending, Supplier<T> code) {
         NodeThreads.beforeCode();
-        var call = node.running().begin(Subject.of(persistenceId), pending, mailbox);
+        var call = node.running().begin(CodeSubject.of(persistenceId), pending, mailbox);
         // The retry of an attempt that has timed out must not wait again.
         mailbox.onCodeBegun(node.settings().attemptTimeout().toNanos() / 2);
         T result;
@@ -198,7 +198,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onRecovering(Object message) {
         // Only the load waits until this node has read the removal of the previous owner, so the constructor cannot
         // check this.
-        hasSkippedReplay |= node.running().refusal(Subject.of(persistenceId)) != null;
+        hasSkippedReplay |= node.running().refusal(CodeSubject.of(persistenceId)) != null;
         if (hasSkippedReplay) {
             if (message instanceof RecoveryCompleted) live.onRead(true);
         } else if (message instanceof EventRecord event) replay(() -> recovery.onEvent(event, lastSequenceNr()));
@@ -264,7 +264,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onMessage(Object message) {
-        if (hasSkippedReplay && !isStopping && node.running().refusal(Subject.of(persistenceId)) == null)
+        if (hasSkippedReplay && !isStopping && node.running().refusal(CodeSubject.of(persistenceId)) == null)
             leaveQuarantine();
         if (message instanceof TimedCommand delivered) commands.take(delivered, getSender(), refusal());
         else if (message instanceof UnreadableCommand command) commands.reject(command, getSender());
@@ -279,7 +279,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** Returns why the entity accepts no commands, or null if it does. */
     private @Nullable CommandOutcome refusal() {
-        var quarantine = node.running().refusal(Subject.of(persistenceId));
+        var quarantine = node.running().refusal(CodeSubject.of(persistenceId));
         if (quarantine != null) return new NotServing(quarantine);
         if (recovery.isQuarantined() && !hasSkippedReplay) return Quarantine.REJECTION;
         return isStopping || hasSkippedReplay ? EntityMoves.REFUSAL : null;

@@ -1,6 +1,6 @@
 package dev.parvi.sharding;
 
-import dev.parvi.core.ownership.Subject;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityCommand;
@@ -38,7 +38,7 @@ final class LocalQueries {
      */
     @Nullable
     CompletableFuture<CommandOutcome> ask(EntityCommand query, LiveEntity entity, long nowNanos, long endNanos) {
-        if (node.running().refusal(Subject.of(entity.name())) != null) return null;
+        if (node.running().refusal(CodeSubject.of(entity.name())) != null) return null;
         var pending =
                 new PendingCommand(ActorRef.noSender(), new TimedCommand(query, nowNanos), entity.name(), nowNanos);
         var version = entity.beginQuery(pending.times());
@@ -55,7 +55,7 @@ final class LocalQueries {
     private CommandOutcome answer(PendingCommand pending, Version<?, ?> version, LiveEntity entity) {
         var query = pending.command();
         pending.times().onDeciding(System.nanoTime());
-        var call = node.running().begin(Subject.of(entity.name()), pending, null);
+        var call = node.running().begin(CodeSubject.of(entity.name()), pending, null);
         try (var logged = LogContext.of(entity.name(), version.shownRevision(), query.trace())) {
             var outcome = version.answer(query, Instant.now());
             var end = System.nanoTime();

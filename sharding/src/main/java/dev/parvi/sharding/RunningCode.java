@@ -1,7 +1,7 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.ownership.Subject;
 import dev.parvi.metrics.EntityMetrics;
 import dev.parvi.protobuf.Suspect.Cause;
 import java.time.Duration;
@@ -35,12 +35,12 @@ public final class RunningCode {
     }
 
     /** Returns why this node must not run the code, in words for clients. Returns null if it may. */
-    public @Nullable String refusal(Subject subject) {
+    public @Nullable String refusal(CodeSubject subject) {
         return ownership.refusal(subject);
     }
 
     /** Runs code that may wait, such as that of a consumer. Only its use of the heap counts. */
-    public void run(Subject subject, Runnable code) {
+    public void run(CodeSubject subject, Runnable code) {
         var call = begin(subject, null, null);
         try {
             code.run();
@@ -55,16 +55,16 @@ public final class RunningCode {
      * @param pending null during a replay
      * @param mailbox that of the actor which the code blocks, if any
      */
-    Call begin(Subject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
+    Call begin(CodeSubject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
         var call = new Call(subject, pending, mailbox);
         running.add(call);
         return call;
     }
 
     /** Returns the code that may end this node. One thread must call it several times a second. */
-    public Map<Subject, Cause> dangerous() {
+    public Map<CodeSubject, Cause> dangerous() {
         heap.sample();
-        var found = new HashMap<Subject, Cause>();
+        var found = new HashMap<CodeSubject, Cause>();
         for (var call : running) {
             if (call.isAbandoned) continue;
             if (call.share.isFillingHeap()) found.put(call.subject, Cause.FILLS_HEAP);
@@ -100,7 +100,7 @@ public final class RunningCode {
 
     /** One call of an author's code. */
     final class Call {
-        private final Subject subject;
+        private final CodeSubject subject;
         private final @Nullable PendingCommand pending;
         private final @Nullable EntityMailbox mailbox;
         private final HeapUse.Share share = heap.begin();
@@ -110,7 +110,7 @@ public final class RunningCode {
         private boolean hasEnded;
         private volatile boolean isAbandoned;
 
-        private Call(Subject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
+        private Call(CodeSubject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
             this.subject = subject;
             this.pending = pending;
             this.mailbox = mailbox;

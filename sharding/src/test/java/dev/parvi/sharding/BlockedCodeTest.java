@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.ownership.Subject;
 import dev.parvi.entity.Amount;
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.CommandOutcome;
@@ -45,12 +45,12 @@ import org.junit.jupiter.api.Test;
 class BlockedCodeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BLOCKS = 901;
-    private static final Subject A = Subject.of("ledger/a");
+    private static final CodeSubject A = CodeSubject.of("ledger/a");
 
     private final List<ActorSystem> systems = new ArrayList<>();
     private final CompletableFuture<Void> isBlocked = new CompletableFuture<>();
     private final CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-    private final Map<Subject, Cause> quarantined = new ConcurrentHashMap<>();
+    private final Map<CodeSubject, Cause> quarantined = new ConcurrentHashMap<>();
     private final AtomicInteger replayed = new AtomicInteger();
 
     @AfterEach
@@ -198,12 +198,12 @@ class BlockedCodeTest {
         }
 
         @Override
-        public @Nullable String refusal(Subject subject) {
+        public @Nullable String refusal(CodeSubject subject) {
             return quarantined.containsKey(subject) ? "quarantined" : null;
         }
 
         @Override
-        public void quarantine(Subject subject, Cause cause) {
+        public void quarantine(CodeSubject subject, Cause cause) {
             quarantined.put(subject, cause);
         }
     }

@@ -36,7 +36,7 @@ public interface MembershipHost {
     default void onEvicted(Eviction eviction) {}
 
     /** Returns the code that fills the heap of this process now, or has not returned for long. */
-    default Map<Subject, Suspect.Cause> dangerousCode() {
+    default Map<CodeSubject, Suspect.Cause> dangerousCode() {
         return Map.of();
     }
 

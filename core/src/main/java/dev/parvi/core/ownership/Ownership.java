@@ -28,12 +28,12 @@ public interface Ownership {
     }
 
     /** Returns why this node must not run the code, in words for clients. Returns null if it may. */
-    default @Nullable String refusal(Subject subject) {
+    default @Nullable String refusal(CodeSubject subject) {
         return null;
     }
 
     /** Begins a quarantine: at once on this node, and on the others as soon as the store has it. */
-    default void quarantine(Subject subject, Suspect.Cause cause) {}
+    default void quarantine(CodeSubject subject, Suspect.Cause cause) {}
 
     /** Returns the number of quarantines of code in the whole cluster. */
     default int quarantines() {

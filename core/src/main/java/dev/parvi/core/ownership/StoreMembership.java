@@ -121,12 +121,12 @@ public final class StoreMembership implements Ownership {
     }
 
     @Override
-    public @Nullable String refusal(Subject subject) {
+    public @Nullable String refusal(CodeSubject subject) {
         return suspects.refusal(subject);
     }
 
     @Override
-    public void quarantine(Subject subject, Suspect.Cause cause) {
+    public void quarantine(CodeSubject subject, Suspect.Cause cause) {
         suspects.convict(subject, cause);
     }
 

@@ -9,14 +9,14 @@ public final class SuspectText {
 
     /** For operators. */
     public static String running(Suspect suspect) {
-        return "The code of " + Subject.of(suspect)
+        return "The code of " + CodeSubject.of(suspect)
                 + (fillsHeap(suspect.getCause()) ? " fills the heap of " : " does not return on ")
                 + suspect.getAddress();
     }
 
     /** For operators. */
     public static String quarantined(Suspect suspect, Duration pause) {
-        return "The code of " + Subject.of(suspect) + " is quarantined for "
+        return "The code of " + CodeSubject.of(suspect) + " is quarantined for "
                 + (pause.toMinutes() < 2 ? pause.toSeconds() + " seconds" : pause.toMinutes() + " minutes")
                 + (fillsHeap(suspect.getCause())
                         ? ", because it has filled the heap of "
@@ -25,7 +25,7 @@ public final class SuspectText {
     }
 
     /** For clients, which get no address. */
-    static String refusal(Subject subject, Suspect.Cause cause) {
+    static String refusal(CodeSubject subject, Suspect.Cause cause) {
         return "the code of " + subject + " is quarantined, because it "
                 + (fillsHeap(cause) ? "has filled the heap of a node" : "has not returned") + "; see parvi quarantine";
     }

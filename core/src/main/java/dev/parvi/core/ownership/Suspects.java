@@ -30,12 +30,12 @@ final class Suspects {
     private final StoreMember self;
     private final Precedence precedence = new Precedence();
     /** The quarantines that this node has begun, until the roster shows them. */
-    private final Map<Subject, Cause> unrecorded = new ConcurrentHashMap<>();
+    private final Map<CodeSubject, Cause> unrecorded = new ConcurrentHashMap<>();
     /** The uptime at which this node has first read each quarantine. Times of day may be wrong. */
     private final Map<Suspect, Long> readAt = new HashMap<>();
 
     private final List<Pardon> pardons = new ArrayList<>();
-    private volatile Map<Subject, String> refusals = Map.of();
+    private volatile Map<CodeSubject, String> refusals = Map.of();
 
     /** An operator's request to end the quarantines of an entity. */
     private record Pardon(List<Suspect> quarantines, CompletableFuture<Boolean> result) {}
@@ -46,12 +46,12 @@ final class Suspects {
     }
 
     @Nullable
-    String refusal(Subject subject) {
+    String refusal(CodeSubject subject) {
         var cause = unrecorded.isEmpty() ? null : unrecorded.get(subject);
         return cause != null ? SuspectText.refusal(subject, cause) : refusals.isEmpty() ? null : refusals.get(subject);
     }
 
-    void convict(Subject subject, Cause cause) {
+    void convict(CodeSubject subject, Cause cause) {
         unrecorded.put(subject, cause);
     }
 
@@ -65,14 +65,14 @@ final class Suspects {
 
     /** Code that fills another heap is refused too, because work can arrive here before the roster shows the loss of that node. */
     void onRoster(Roster roster, Tick now) {
-        var refused = new HashMap<Subject, String>();
+        var refused = new HashMap<CodeSubject, String>();
         var quarantines = roster.quarantines();
         for (var suspect : roster.list().getSuspectsList())
             if (quarantines.contains(suspect) || fillsOtherHeap(suspect))
-                refused.put(Subject.of(suspect), SuspectText.refusal(Subject.of(suspect), suspect.getCause()));
+                refused.put(CodeSubject.of(suspect), SuspectText.refusal(CodeSubject.of(suspect), suspect.getCause()));
         refusals = refused;
         for (var suspect : quarantines) {
-            unrecorded.remove(Subject.of(suspect));
+            unrecorded.remove(CodeSubject.of(suspect));
             if (readAt.putIfAbsent(suspect, now.uptime()) == null) host.onQuarantined(suspect);
         }
         readAt.keySet().retainAll(quarantines);
@@ -99,12 +99,13 @@ final class Suspects {
         var stored = roster.list().getSuspectsList();
         if (stored.isEmpty() && running.isEmpty() && convicted.isEmpty()) return Optional.empty();
 
-        var entries = new LinkedHashMap<Subject, Suspect>();
-        stored.forEach(suspect -> entries.put(Subject.of(suspect), suspect));
+        var entries = new LinkedHashMap<CodeSubject, Suspect>();
+        stored.forEach(suspect -> entries.put(CodeSubject.of(suspect), suspect));
         for (var suspect : stored)
             if (suspect.getStage() == Stage.RUNNING
                     && suspect.getNode() == self.getId()
-                    && !running.containsKey(Subject.of(suspect))) free(entries, suspect, suspect.getQuarantines(), now);
+                    && !running.containsKey(CodeSubject.of(suspect)))
+                free(entries, suspect, suspect.getQuarantines(), now);
         convicted.forEach((subject, cause) -> enter(entries, subject, cause, Stage.QUARANTINED, now));
         running.forEach((subject, cause) -> {
             if (!entries.containsKey(subject) || entries.get(subject).getStage() == Stage.FREE)
@@ -115,7 +116,7 @@ final class Suspects {
         return changed.equals(stored) ? Optional.empty() : Optional.of(roster.suspecting(changed));
     }
 
-    private void endQuarantines(Map<Subject, Suspect> entries, long rank, Tick now) {
+    private void endQuarantines(Map<CodeSubject, Suspect> entries, long rank, Tick now) {
         var over = readAt.entrySet().stream()
                 .filter(read -> now.uptime() - read.getValue()
                         >= host.pauses().of(read.getKey()).toMillis())
@@ -128,16 +129,16 @@ final class Suspects {
             if (!pardon.result.isDone()) pardon.quarantines.forEach(suspect -> free(entries, suspect, 0, now));
     }
 
-    private static void free(Map<Subject, Suspect> entries, Suspect suspect, int quarantines, Tick now) {
+    private static void free(Map<CodeSubject, Suspect> entries, Suspect suspect, int quarantines, Tick now) {
         var free = suspect.toBuilder()
                 .setStage(Stage.FREE)
                 .setQuarantines(quarantines)
                 .setTimeMillis(now.millis());
-        if (quarantines == 0) entries.remove(Subject.of(suspect), suspect);
-        else entries.replace(Subject.of(suspect), suspect, free.build());
+        if (quarantines == 0) entries.remove(CodeSubject.of(suspect), suspect);
+        else entries.replace(CodeSubject.of(suspect), suspect, free.build());
     }
 
-    private void enter(Map<Subject, Suspect> entries, Subject subject, Cause cause, Stage stage, Tick now) {
+    private void enter(Map<CodeSubject, Suspect> entries, CodeSubject subject, Cause cause, Stage stage, Tick now) {
         entries.values()
                 .removeIf(each ->
                         each.getStage() == Stage.FREE && now.millis() - each.getTimeMillis() > REMEMBERED.toMillis());
@@ -159,7 +160,7 @@ final class Suspects {
                         .build());
     }
 
-    private static boolean dropOneFree(Map<Subject, Suspect> entries) {
+    private static boolean dropOneFree(Map<CodeSubject, Suspect> entries) {
         return entries.values().stream()
                 .filter(each -> each.getStage() == Stage.FREE)
                 .findFirst()

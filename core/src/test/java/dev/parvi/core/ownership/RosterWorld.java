@@ -92,7 +92,7 @@ final class RosterWorld {
         long clockOffset = 1_800_000_000_000L;
         int reads;
         int promisesAsked;
-        Map<Subject, Suspect.Cause> dangerousCode = Map.of();
+        Map<CodeSubject, Suspect.Cause> dangerousCode = Map.of();
 
         private final double speed;
 
@@ -212,7 +212,7 @@ final class RosterWorld {
         }
 
         @Override
-        public Map<Subject, Suspect.Cause> dangerousCode() {
+        public Map<CodeSubject, Suspect.Cause> dangerousCode() {
             return dangerousCode;
         }
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /** Quarantines of code, with the real {@link StoreMembership} in virtual time. */
 @Tag("unit")
 final class SuspectsTest {
-    private static final Subject LARGE = Subject.of("account/large");
-    private static final Map<Subject, Cause> FILLING = Map.of(LARGE, Cause.FILLS_HEAP);
+    private static final CodeSubject LARGE = CodeSubject.of("account/large");
+    private static final Map<CodeSubject, Cause> FILLING = Map.of(LARGE, Cause.FILLS_HEAP);
 
     private final RosterWorld world = new RosterWorld(1);
     private final List<Node> nodes = new ArrayList<>();
@@ -46,8 +46,9 @@ final class SuspectsTest {
 
         assertThat(refusals)
                 .allSatisfy(refusal -> assertThat(refusal.getNow("")).contains("has filled the heap"));
-        assertThat(nodes.get(0).membership.refusal(Subject.of("account/small"))).isNull();
-        assertThat(nodes.get(0).membership.refusal(new Subject("account/large", "audit")))
+        assertThat(nodes.get(0).membership.refusal(CodeSubject.of("account/small")))
+                .isNull();
+        assertThat(nodes.get(0).membership.refusal(new CodeSubject("account/large", "audit")))
                 .isNull();
     }
 
@@ -131,18 +132,18 @@ final class SuspectsTest {
 
     @Test
     void an_operator_ends_the_quarantines_of_one_entity() {
-        var other = Subject.of("account/other");
+        var other = CodeSubject.of("account/other");
         loseNodeTo(Map.of(
                 LARGE,
                 Cause.FILLS_HEAP,
-                new Subject(LARGE.entity(), "audit"),
+                new CodeSubject(LARGE.entity(), "audit"),
                 Cause.FILLS_HEAP,
                 other,
                 Cause.DOES_NOT_RETURN));
 
         assertThat(end(LARGE)).isCompletedWithValue(true);
 
-        assertThat(world.roster().quarantines()).extracting(Subject::of).containsExactly(other);
+        assertThat(world.roster().quarantines()).extracting(CodeSubject::of).containsExactly(other);
         assertThat(isRefused()).isFalse();
         assertThat(end(LARGE)).isCompletedWithValue(false);
     }
@@ -151,7 +152,8 @@ final class SuspectsTest {
     void much_code_that_hangs_leaves_room_for_code_that_fills_a_heap() {
         nodes.get(1).dangerousCode = IntStream.range(0, 1_000)
                 .boxed()
-                .collect(Collectors.toMap(number -> Subject.of("account/" + number), number -> Cause.DOES_NOT_RETURN));
+                .collect(Collectors.toMap(
+                        number -> CodeSubject.of("account/" + number), number -> Cause.DOES_NOT_RETURN));
         world.run(1_000);
         var revision = world.roster().revision();
         world.run(10_000);
@@ -163,7 +165,7 @@ final class SuspectsTest {
         assertThat(world.roster().list().getSuspectsCount()).isEqualTo(129);
     }
 
-    private CompletableFuture<Boolean> end(Subject subject) {
+    private CompletableFuture<Boolean> end(CodeSubject subject) {
         var result = nodes.get(1).membership.endQuarantine(subject.entity());
         world.run(1_000);
         return result;
@@ -173,7 +175,7 @@ final class SuspectsTest {
         return nodes.stream().anyMatch(node -> node.membership.refusal(LARGE) != null);
     }
 
-    private void loseNodeTo(Map<Subject, Cause> code) {
+    private void loseNodeTo(Map<CodeSubject, Cause> code) {
         nodes.get(0).dangerousCode = code;
         world.run(1_000);
         kill(nodes.get(0));

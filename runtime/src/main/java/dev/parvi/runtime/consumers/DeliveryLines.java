@@ -5,7 +5,7 @@ import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.ownership.Subject;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
@@ -64,7 +64,7 @@ class DeliveryLines implements WorkerHost.Observer {
         return new Traced(
                 WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()),
                 running,
-                new Subject(timer.entity(), consumer));
+                new CodeSubject(timer.entity(), consumer));
     }
 
     @Override
@@ -74,10 +74,10 @@ class DeliveryLines implements WorkerHost.Observer {
         return new Traced(
                 WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace),
                 running,
-                new Subject(event.log(), consumer));
+                new CodeSubject(event.log(), consumer));
     }
 
-    private record Traced(WorkSpan span, RunningCode running, Subject subject) implements Activity {
+    private record Traced(WorkSpan span, RunningCode running, CodeSubject subject) implements Activity {
         @Override
         public String traceparent() {
             return span.traceparent();

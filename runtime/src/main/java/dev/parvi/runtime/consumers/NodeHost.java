@@ -3,7 +3,7 @@ package dev.parvi.runtime.consumers;
 import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.limits.Limits;
-import dev.parvi.core.ownership.Subject;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
@@ -106,7 +106,7 @@ class NodeHost implements TurnHost {
 
     @Override
     public @Nullable String quarantine(String consumer, String entity) {
-        return shared.code.refusal(new Subject(entity, consumer));
+        return shared.code.refusal(new CodeSubject(entity, consumer));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.parvi.runtime.history;
 
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.ownership.Subject;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -53,7 +53,7 @@ public final class AvailableQueries {
     }
 
     CompletableFuture<Available> ask(EntityCommand query, long minRevision, EntityClient owner) {
-        if (ownership.refusal(Subject.of(query.entity())) != null)
+        if (ownership.refusal(CodeSubject.of(query.entity())) != null)
             return owner.ask(query).thenApply(outcome -> new Available(outcome, false));
         var kept = entities.inMemory(query).filter(version -> version.shownRevision() >= minRevision);
         if (kept.isEmpty()) return current(query, owner);
@@ -106,10 +106,10 @@ public final class AvailableQueries {
     private void replay(EntityCommand query, CompletableFuture<CommandOutcome> result) {
         try {
             var entity = types.get(query.type().name());
-            if (entity != null && ownership.refusal(Subject.of(query.entity())) == null)
+            if (entity != null && ownership.refusal(CodeSubject.of(query.entity())) == null)
                 entities.runningCode()
                         .run(
-                                Subject.of(query.entity()),
+                                CodeSubject.of(query.entity()),
                                 () -> result.complete(replayer.current(entity, query.id(), replyBytesMax)
                                         .answer(query, Instant.now())));
         } catch (RuntimeException unread) {

@@ -1,10 +1,10 @@
 package dev.parvi.runtime.membership;
 
 import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.ownership.CodeSubject;
 import dev.parvi.core.ownership.Observations;
 import dev.parvi.core.ownership.Pauses;
 import dev.parvi.core.ownership.Quorums;
-import dev.parvi.core.ownership.Subject;
 import dev.parvi.core.ownership.SuspectText;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.Eviction;
@@ -43,7 +43,7 @@ public final class NodeMembership extends MembershipThread {
     private volatile @Nullable Seen seen;
     private volatile Supplier<Observations> observations = () -> Observations.NONE;
     private volatile Consumer<Eviction> onEvicted = eviction -> {};
-    private volatile Supplier<Map<Subject, Suspect.Cause>> dangerousCode = Map::of;
+    private volatile Supplier<Map<CodeSubject, Suspect.Cause>> dangerousCode = Map::of;
     private volatile Pauses pauses = Pauses.DEFAULT;
 
     private NodeMembership(
@@ -84,13 +84,13 @@ public final class NodeMembership extends MembershipThread {
     }
 
     /** Connects the code that this node runs. Call it before the node joins. */
-    public void watchCode(Supplier<Map<Subject, Suspect.Cause>> dangerous, Pauses ofQuarantines) {
+    public void watchCode(Supplier<Map<CodeSubject, Suspect.Cause>> dangerous, Pauses ofQuarantines) {
         pauses = ofQuarantines;
         dangerousCode = dangerous;
     }
 
     @Override
-    public Map<Subject, Suspect.Cause> dangerousCode() {
+    public Map<CodeSubject, Suspect.Cause> dangerousCode() {
         return dangerousCode.get();
     }
 

@@ -8,13 +8,13 @@ import dev.parvi.protobuf.Suspect;
  * @param entity the id with the type
  * @param consumer the consumer or process whose code handles events of the entity; empty for the code of the entity itself
  */
-public record Subject(String entity, String consumer) {
-    public static Subject of(String entity) {
-        return new Subject(entity, "");
+public record CodeSubject(String entity, String consumer) {
+    public static CodeSubject of(String entity) {
+        return new CodeSubject(entity, "");
     }
 
-    public static Subject of(Suspect suspect) {
-        return new Subject(suspect.getEntity(), suspect.getConsumer());
+    public static CodeSubject of(Suspect suspect) {
+        return new CodeSubject(suspect.getEntity(), suspect.getConsumer());
     }
 
     /** Returns words that are safe in a line of the log. */
