@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The faults of {@link FaultBench}. Those of one node affect the last one, and last until the end. */
+/** The faults of {@link FaultBench}. A fault of one node affects the last node. A fault without a duration lasts until the end. */
 enum Ailment {
     CRASH("one node is killed"),
     STORE("one node loses the store"),

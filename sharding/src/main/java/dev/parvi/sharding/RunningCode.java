@@ -39,7 +39,7 @@ public final class RunningCode {
         return ownership.refusal(subject);
     }
 
-    /** Runs code that may wait, such as that of a consumer. Only its use of the heap counts. */
+    /** Runs code that may wait, such as the code of a consumer. Only its use of the heap counts. */
     public void run(CodeSubject subject, Runnable code) {
         var call = begin(subject, null, null);
         try {
@@ -53,7 +53,7 @@ public final class RunningCode {
      * Registers the code that the current thread runs until {@link Call#end}.
      *
      * @param pending null during a replay
-     * @param mailbox that of the actor which the code blocks, if any
+     * @param mailbox the mailbox of the actor that the code blocks, if any
      */
     Call begin(CodeSubject subject, @Nullable PendingCommand pending, @Nullable EntityMailbox mailbox) {
         var call = new Call(subject, pending, mailbox);

@@ -73,7 +73,7 @@ public record ClusterFindings(long self, int expected) {
                     finding(
                             "dangerous-code",
                             firstOf(running, SuspectText::running),
-                            "The log of that node shows where. Only a restart of the node stops the code, and quarantines it."));
+                            "The log of that node has the stack of code that does not return. Restarting the node stops and quarantines it."));
         return findings;
     }
 

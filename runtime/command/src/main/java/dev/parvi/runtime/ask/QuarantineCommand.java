@@ -22,7 +22,7 @@ public final class QuarantineCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TYPE/ID", arity = "0..1", description = "Only this entity.")
     private String only = "";
 
-    @Option(names = "--end", description = "Let its code run again, also that of consumers for it.")
+    @Option(names = "--end", description = "Let the entity, and the consumers of its events, run again.")
     private boolean ends;
 
     @Mixin
