@@ -44,6 +44,8 @@ class FreezeAndCutScenario {
     private static final Duration CALM = Duration.ofSeconds(Long.getLong("parvi.scenario.calm-seconds", 1));
 
     private static final int ENOUGH = 200;
+
+    private static final String CONTROL = "unfenced:";
     /** The thawed node must be quicker than its failure detector. */
     private static final int TRIES_MAX = 3;
 
@@ -96,7 +98,7 @@ class FreezeAndCutScenario {
     @Tag("faults")
     void without_fencing_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
-                tries -> freezeAndCut("SQLite without fencing", "unfenced:" + file(), List.of()),
+                tries -> freezeAndCut("SQLite without fencing", CONTROL + file(), List.of()),
                 shown -> shown.twice() + shown.gone() > 0);
 
         assertThat(evidence.twice() + evidence.gone()).isPositive();
@@ -111,7 +113,7 @@ class FreezeAndCutScenario {
                     var stock = new StockJournal(ring(), "stock" + tries);
                     stock.createTables();
                     return freezeAndCut(
-                            "the stock journal on Cassandra, three nodes", "unfenced:" + file(), stock.settings());
+                            "the stock journal on Cassandra, three nodes", CONTROL + file(), stock.settings());
                 },
                 shown -> shown.twice() > 0 && shown.gone() > 0);
 
@@ -178,6 +180,11 @@ class FreezeAndCutScenario {
         payers.withdraw(stale, 5);
         var late = driver.burst(stale, 4 * ENTITIES);
         cluster.apply(Fault.thaw("A"));
+        if (store.startsWith(CONTROL)) {
+            // Without the roster, it never learns of its removal, and would soon remove the others.
+            await().atMost(LEAVES_WITHIN).until(() -> early.isDone() && late.isDone());
+            cluster.apply(Fault.kill("A"));
+        }
         await().atMost(LEAVES_WITHIN).until(() -> !stale.isAlive());
         pause(CALM);
         early.join();
