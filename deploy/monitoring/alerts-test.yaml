@@ -611,6 +611,58 @@ tests:
               summary: 'The heap of a is full'
               description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
               runbook: docs/runbook.md#parviheapfull
+  - name: ParviCommandsLost
+    interval: 1m
+    input_series:
+      - series: 'parvi_risk{name="restored-store",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_risk{name="no-backup",instance="a"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: ParviCommandsLost
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: 'The store lacks acknowledged commands'
+              description: 'It was restored or has failed over under running nodes. Stop them all.'
+              runbook: docs/runbook.md#parvicommandslost
+  - name: ParviRingUnrepaired
+    interval: 1m
+    input_series:
+      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_risk{name="no-backup",instance="a"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: ParviRingUnrepaired
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: 'A change of the Cassandra ring waits for a repair'
+              description: 'Until then, the loss of one more server can stop the service. Start the repair, and delay all maintenance.'
+              runbook: docs/runbook.md#parviringunrepaired
+  - name: ParviRisk
+    interval: 1m
+    input_series:
+      - series: 'parvi_risk{name="server-down",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: ParviRisk
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              name: server-down
+              severity: warning
+            exp_annotations:
+              summary: 'The cluster has the risk server-down'
+              description: 'parvi check --risks says what could be lost, and what to change.'
+              runbook: docs/runbook.md#parvirisk
   - name: a healthy cluster hides no problem of another one
     interval: 1m
     input_series:
@@ -648,6 +700,10 @@ tests:
   - name: a healthy cluster
     interval: 1m
     input_series:
+      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+        values: '0x60'
+      - series: 'parvi_risk{name="server-down",instance="a"}'
+        values: '0x40 1x20'
       - series: 'up{job="parvi",instance="a"}'
         values: '1x60'
       - series: 'parvi_node_ready{instance="a"}'
@@ -791,4 +847,10 @@ tests:
       - alertname: ParviCertificateExpired
         eval_time: 50m
       - alertname: ParviLimitBehind
+        eval_time: 50m
+      - alertname: ParviCommandsLost
+        eval_time: 50m
+      - alertname: ParviRingUnrepaired
+        eval_time: 50m
+      - alertname: ParviRisk
         eval_time: 50m

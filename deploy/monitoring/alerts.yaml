@@ -281,3 +281,29 @@ groups:
           summary: 'The heap of {{ $labels.instance }} is full'
           description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
           runbook: docs/runbook.md#parviheapfull
+      - alert: ParviCommandsLost
+        expr: 'max by (job, namespace, service) (parvi_risk{name="restored-store"}) > 0'
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The store lacks acknowledged commands'
+          description: 'It was restored or has failed over under running nodes. Stop them all.'
+          runbook: docs/runbook.md#parvicommandslost
+      - alert: ParviRingUnrepaired
+        expr: 'max by (job, namespace, service) (parvi_risk{name="changed-ring"}) > 0'
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A change of the Cassandra ring waits for a repair'
+          description: 'Until then, the loss of one more server can stop the service. Start the repair, and delay all maintenance.'
+          runbook: docs/runbook.md#parviringunrepaired
+      - alert: ParviRisk
+        expr: 'max by (job, namespace, service, name) (parvi_risk{name!~"restored-store|changed-ring|backup-behind|certificates|kafka-gap|slow-retention"}) > 0'
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The cluster has the risk {{ $labels.name }}'
+          description: 'parvi check --risks says what could be lost, and what to change.'
+          runbook: docs/runbook.md#parvirisk

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -176,11 +177,20 @@ class TerraformTest {
         var nodes = rendered(state());
 
         var zones = Files.writeString(folder.resolve("zones.yaml"), "zones: [a, b, c]\n");
-        var ring = YAML.readTree(new Helm(EXAMPLE.resolve("cassandra"))
+        var objects = new Helm(EXAMPLE.resolve("cassandra"))
                 .template()
                 .withName("cassandra")
                 .withValuesFile(zones)
-                .call());
+                .call();
+        var byKind = new HashMap<String, JsonNode>();
+        YAML.readerFor(JsonNode.class)
+                .<JsonNode>readValues(objects)
+                .forEachRemaining(each -> byKind.put(each.path("kind").asText(), each));
+        var ring = byKind.get("CassandraDatacenter");
+        assertThat(byKind.get("CronJob").findValues("args").stream()
+                        .map(args -> args.get(1).textValue()))
+                .as("the pods that are repaired")
+                .containsExactly("cassandra-dc1-a-sts-0", "cassandra-dc1-b-sts-0", "cassandra-dc1-c-sts-0");
         var cluster = ring.at("/spec/clusterName").textValue();
         assertThat(ring.at("/spec/racks")).hasSize(3);
         assertThat(nodes)
