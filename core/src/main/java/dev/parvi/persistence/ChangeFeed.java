@@ -58,6 +58,14 @@ public interface ChangeFeed {
         return Map.of();
     }
 
+    /**
+     * Adds the events that the feed lacks if the database's own tools have restored its tables from different moments. Each call does a part of the
+     * work, and returns the cursor for the next one. The first cursor and the last one are empty.
+     */
+    default CompletableFuture<String> completeRestoredFeed(String cursor) {
+        return CompletableFuture.completedFuture("");
+    }
+
     /** Returns whether the feed usually contains an event as soon as it is acknowledged. */
     default boolean isFeedPrompt() {
         return true;

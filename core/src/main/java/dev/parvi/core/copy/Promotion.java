@@ -118,6 +118,7 @@ public final class Promotion {
      */
     public Optional<Instant> force() {
         var known = RoleChanges.read(store);
+        if (!known.isStandby()) completeFeed();
         var cut = known.isStandby() ? known.role().getCut() : ExportCut.getDefaultInstance();
         try (var writer = new StoreWriter(store, "", true, clock)) {
             Standby.apply(store, known.role(), writer, true);
@@ -129,6 +130,15 @@ public final class Promotion {
         if (!known.isStandby() && !primary.getId().isEmpty()) primary.setId(RoleChanges.idAfter(primary.getId()));
         finish(known, primary);
         return known.isStandby() ? Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())) : Optional.empty();
+    }
+
+    private void completeFeed() {
+        var cursor = "";
+        do {
+            var at = cursor;
+            cursor = StoreRetries.get(() -> store.completeRestoredFeed(at));
+            progress.on(Totals.NONE, -1);
+        } while (!cursor.isEmpty());
     }
 
     /** Nodes build the indexes again, because a copy has none, and those of a restored database may be newer than its events. */

@@ -42,6 +42,7 @@ import dev.parvi.persistence.cassandra.history.LateAppends;
 import dev.parvi.persistence.cassandra.history.MissedAppends;
 import dev.parvi.persistence.cassandra.history.PartitionState;
 import dev.parvi.persistence.cassandra.history.Partitions;
+import dev.parvi.persistence.cassandra.history.RestoredFeed;
 import dev.parvi.persistence.cassandra.history.RingWalk;
 import dev.parvi.persistence.cassandra.history.Snapshots;
 import dev.parvi.persistence.cassandra.history.WritePermit;
@@ -93,6 +94,7 @@ final class CassandraStore implements EventStore {
     private final FeedEnd feedEnd;
     private final OwnWatermark watermark;
     private final MissedAppends missedAppends;
+    private final RestoredFeed restoredFeed;
     private final Timers timers;
     private final Lists lists;
     private final AppendQueue writes;
@@ -135,6 +137,7 @@ final class CassandraStore implements EventStore {
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
+        this.restoredFeed = new RestoredFeed(requests, cql, feedCql, epochs, partitions, walk);
         var entityReader =
                 new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, lateAppends);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader);
@@ -333,6 +336,11 @@ final class CassandraStore implements EventStore {
     @Override
     public Map<String, Long> skippedEvents(boolean addsAgain) {
         return missedAppends.find(walk, addsAgain);
+    }
+
+    @Override
+    public CompletableFuture<String> completeRestoredFeed(String cursor) {
+        return reading(() -> restoredFeed.completePage(cursor));
     }
 
     @Override

@@ -33,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,6 +130,20 @@ public final class Requests implements AutoCloseable {
         return send(statement).thenCompose(first -> all(first, new ArrayList<>()));
     }
 
+    /** Reads several partitions with one statement. If a missing replica prevents that, reads them in parts, which may need fewer replicas. */
+    public CompletableFuture<List<Row>> sendForAll(Statement<?> whole, Supplier<CompletableFuture<List<Row>>> inParts) {
+        return sendForAll(whole)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing
+                                && RequestFailure.unavailable(failure).isPresent()
+                        ? inParts.get()
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Returns the last token that such a part may cover together with this one. */
+    public long rangeEnd(long token) {
+        return quorums.rangeEnd(token);
+    }
+
     private CompletableFuture<List<Row>> all(AsyncResultSet page, List<Row> rows) {
         page.currentPage().forEach(rows::add);
         return page.hasMorePages()
@@ -196,9 +211,11 @@ public final class Requests implements AutoCloseable {
 
     private void note(@Nullable Throwable failure) {
         // Replicas report a failed read at once, for example if they would have to skip too many deleted rows.
+        // Missing replicas concern only one range.
         var isAnswer = failure == null
                 || RequestFailure.isAnswer(Failures.cause(failure))
-                || Failures.cause(failure) instanceof ReadFailureException;
+                || Failures.cause(failure) instanceof ReadFailureException
+                || RequestFailure.unavailable(failure).isPresent();
         if (failure != null)
             refusal = Failures.cause(failure) instanceof NotServing known
                     ? String.valueOf(known.getMessage())
@@ -336,6 +353,15 @@ public final class Requests implements AutoCloseable {
         /** Returns whether the cluster has responded at all. A refusal is a response. */
         static boolean isAnswer(Throwable failure) {
             return failure instanceof QueryValidationException;
+        }
+
+        /** Returns the response of a coordinator that too few replicas are alive, if that has caused the failure. */
+        public static Optional<UnavailableException> unavailable(Throwable failure) {
+            if (failure instanceof UnavailableException found) return Optional.of(found);
+            var causes = failure instanceof AllNodesFailedException all
+                    ? all.getAllErrors().values().stream().flatMap(List::stream)
+                    : Stream.ofNullable(failure.getCause());
+            return causes.flatMap(cause -> unavailable(cause).stream()).findFirst();
         }
 
         /** Returns whether the role may only read. Cassandra throws the same exception while it cannot read the permissions. */

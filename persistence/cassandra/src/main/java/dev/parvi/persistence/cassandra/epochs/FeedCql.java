@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -47,7 +48,7 @@ public final class FeedCql {
     }
 
     Statement<?> findEpoch() {
-        return quorum(findEpoch.bind());
+        return quorum(findEpoch.bind()).setRoutingKey(ByteBuffer.allocate(Byte.BYTES));
     }
 
     /** Increments the epoch, unless another node has already done so. */
@@ -81,18 +82,19 @@ public final class FeedCql {
     }
 
     /** Finds a row for each slice of these epochs that has announcements. */
-    public Statement<?> findMarkedEpochs(List<Long> epochs) {
-        return quorum(findMarkedEpochs.bind(epochs, SLICES));
+    public MarksRead findMarkedEpochs(List<Long> epochs) {
+        return new MarksRead(epochs, SLICES, (some, slices) -> quorum(findMarkedEpochs.bind(some, slices)));
     }
 
     /** Finds the first announcements of each slice of an epoch. */
-    public Statement<?> findFirstMarks(long epoch, int max) {
-        return quorum(findFirstMarks.bind(epoch, SLICES, max));
+    public MarksRead findFirstMarks(long epoch, int max) {
+        return new MarksRead(List.of(epoch), SLICES, (same, slices) -> quorum(findFirstMarks.bind(epoch, slices, max)));
     }
 
     /** Finds the announcements of an entity in these epochs. */
-    public Statement<?> findMarksOf(String entity, List<Long> epochs) {
-        return quorum(findMarksOf.bind(epochs, Slices.of(entity), entity));
+    public MarksRead findMarksOf(String entity, List<Long> epochs) {
+        var slice = Slices.of(entity);
+        return new MarksRead(epochs, List.of(slice), (some, same) -> quorum(findMarksOf.bind(some, slice, entity)));
     }
 
     Statement<?> forgetMarks(long epoch) {

@@ -88,7 +88,8 @@ final class ClosedEpochs {
     }
 
     private CompletableFuture<Map<Integer, List<Mark>>> firstMarks(long epoch) {
-        return requests.sendForAll(cql.findFirstMarks(epoch, FIRST_MARKS))
+        return cql.findFirstMarks(epoch, FIRST_MARKS)
+                .send(requests)
                 .thenApply(rows -> rows.stream()
                         .collect(Collectors.groupingBy(
                                 row -> row.getInt("slice"), Collectors.mapping(Mark::of, Collectors.toList()))));
@@ -99,8 +100,8 @@ final class ClosedEpochs {
         return requests.sendForAll(cql.findMarks(epoch, slice, entity, size)).thenCompose(page -> {
             var rest = page.size() < size
                     ? CompletableFuture.completedFuture(List.<Row>of())
-                    : requests.sendForAll(
-                            cql.findMarksOf(Mark.of(page.get(size - 1)).entity(), List.of(epoch)));
+                    : cql.findMarksOf(Mark.of(page.get(size - 1)).entity(), List.of(epoch))
+                            .send(requests);
             return rest.thenApply(ofLast ->
                     Stream.concat(page.stream(), ofLast.stream()).map(Mark::of).toList());
         });

@@ -100,7 +100,7 @@ public final class Feed {
         var known = markedEpoch.get();
         if (firstEpoch <= known && known <= lastEpoch) return CompletableFuture.completedFuture(true);
         var open = LongStream.rangeClosed(firstEpoch, lastEpoch).boxed().toList();
-        return requests.sendForAll(cql.findMarkedEpochs(open)).thenApply(rows -> {
+        return cql.findMarkedEpochs(open).send(requests).thenApply(rows -> {
             rows.forEach(row -> markedEpoch.accumulateAndGet(row.getLong("epoch"), Math::max));
             return !rows.isEmpty();
         });
@@ -133,7 +133,8 @@ public final class Feed {
             // A recent epoch may be one behind.
             var unread =
                     LongStream.rangeClosed(first, seen.current() + 1).boxed().toList();
-            return requests.sendForAll(cql.findMarksOf(entity, unread))
+            return cql.findMarksOf(entity, unread)
+                    .send(requests)
                     .thenCompose(rows -> firstOf(rows.stream().map(Mark::of).toList(), at.start()));
         });
     }

@@ -90,7 +90,7 @@ public final class FeedEnd {
     private CompletableFuture<Boolean> hasOnlyOwnMarks(long epoch) {
         var recent =
                 LongStream.rangeClosed(epoch - Epochs.OPEN, epoch + 2).boxed().toList();
-        return Requests.forEach(recent, each -> requests.sendForAll(cql.findFirstMarks(each, SAMPLE)))
+        return Requests.forEach(recent, each -> cql.findFirstMarks(each, SAMPLE).send(requests))
                 .thenApply(marks ->
                         marks.stream().flatMap(List::stream).map(Mark::of).noneMatch(Mark::hasTime));
     }

@@ -45,6 +45,7 @@ public final class Cql {
     private final PreparedStatement findEvents;
     private final PreparedStatement findAdded;
     private final PreparedStatement findFeedEvents;
+    private final PreparedStatement findEpochsOfEvents;
     private final PreparedStatement findKeys;
     private final PreparedStatement deleteEvents;
     private final PreparedStatement deleteKeys;
@@ -74,14 +75,16 @@ public final class Cql {
         addKeyPlainly = session.prepare("INSERT INTO " + event + keyColumns + " USING TIMESTAMP ?");
         take = session.prepare("UPDATE " + event + " USING TIMESTAMP ? SET taken = ?" + PARTITION);
         findTail = session.prepare("SELECT DISTINCT " + TAIL + " FROM " + event + PARTITION);
-        findPartitions = session.prepare("SELECT DISTINCT entity, bucket, " + TAIL
-                + ", token(entity, bucket) AS place FROM " + event + " WHERE token(entity, bucket) > ? LIMIT ?");
+        findPartitions =
+                session.prepare("SELECT DISTINCT entity, bucket, " + TAIL + ", token(entity, bucket) AS place FROM "
+                        + event + " WHERE token(entity, bucket) > ? AND token(entity, bucket) <= ? LIMIT ?");
         findEvents = session.prepare(
                 "SELECT " + EVENT + " FROM " + event + PARTITION + " AND kind = 0 AND number >= ? AND number <= ?");
         findAdded = session.prepare("SELECT " + EVENT + ", plain, WRITETIME(record) AS time FROM " + event + PARTITION
                 + " AND kind = 0 AND number >= ? AND number <= ?");
         findFeedEvents = session.prepare("SELECT " + EVENT + ", WRITETIME(record) AS time, " + TAIL + " FROM " + event
                 + PARTITION + " AND kind = 0 AND number >= ? LIMIT ?");
+        findEpochsOfEvents = session.prepare("SELECT number, epoch FROM " + event + PARTITION + " AND kind = 0");
         findKeys = session.prepare("SELECT revision FROM " + event + PARTITION + " AND kind = 1 AND number IN ?");
         deleteEvents = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 0 AND number <= ?");
         deleteKeys = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 1");
@@ -273,8 +276,12 @@ public final class Cql {
     }
 
     /** Finds partitions of all entities after this token, in the order of their tokens. */
-    Statement<?> findPartitions(long place, int max) {
-        return quorum(findPartitions.bind(place, max)).setPageSize(max);
+    Statement<?> findPartitions(long place, long end, int max) {
+        return quorum(findPartitions.bind(place, end, max)).setPageSize(max);
+    }
+
+    Statement<?> findEpochsOfEvents(String entity, long bucket) {
+        return quorum(findEpochsOfEvents.bind(entity, bucket));
     }
 
     Statement<?> findEvents(String entity, long bucket, long from, long to, int pageSize) {

@@ -79,7 +79,7 @@ public final class EarlierAppends {
 
     /** The announcement may have been late too. Then other entities were announced before it, in epochs that have closed this one. */
     private CompletableFuture<Boolean> isLate(String entity, PartitionState tail, long epoch, long landedMicros) {
-        return requests.sendForAll(feedCql.findMarksOf(entity, List.of(epoch))).thenCompose(marks -> {
+        return feedCql.findMarksOf(entity, List.of(epoch)).send(requests).thenCompose(marks -> {
             var announced = withTimes(marks)
                     .filter(mark -> mark.revision() <= tail.from())
                     .mapToLong(Mark::timestamp)
@@ -89,7 +89,7 @@ public final class EarlierAppends {
             var complete = Math.max(landedMicros, announced.getAsLong());
             return Requests.forEach(
                             List.of(epoch + Epochs.OPEN, epoch + Epochs.OPEN + 1),
-                            closing -> requests.sendForAll(feedCql.findFirstMarks(closing, 1)))
+                            closing -> feedCql.findFirstMarks(closing, 1).send(requests))
                     .thenApply(others -> others.stream()
                             .flatMap(EarlierAppends::withTimes)
                             .anyMatch(mark -> mark.timestamp() < complete));

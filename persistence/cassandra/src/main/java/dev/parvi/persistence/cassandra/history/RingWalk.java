@@ -1,12 +1,16 @@
 package dev.parvi.persistence.cassandra.history;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
@@ -37,21 +41,42 @@ public final class RingWalk {
         } catch (NumberFormatException wrong) {
             return CompletableFuture.failedFuture(new LostCursor(cursor, "it is not a Cassandra token"));
         }
-        return requests.sendForAll(cql.findPartitions(place, max)).thenCompose(rows -> {
-            for (var row : rows)
-                if (row.getLong("bucket") == 0)
-                    onToken.accept(String.valueOf(row.getString("entity")), row.getLong("place"));
-            var next = rows.size() < max
-                    ? ""
-                    : Long.toString(rows.get(rows.size() - 1).getLong("place"));
-            return extents(rows.stream()
-                            .filter(row -> row.getLong("bucket") == 0)
-                            .filter(row ->
-                                    String.valueOf(row.getString("entity")).startsWith(prefix))
-                            .filter(row -> !row.isNull("head"))
-                            .toList())
-                    .thenApply(found -> new EntityPage(found, next));
-        });
+        return requests.sendForAll(cql.findPartitions(place, Long.MAX_VALUE, max), () -> byRange(place, max))
+                .thenCompose(rows -> {
+                    for (var row : rows)
+                        if (row.getLong("bucket") == 0)
+                            onToken.accept(String.valueOf(row.getString("entity")), row.getLong("place"));
+                    var next = rows.size() < max
+                            ? ""
+                            : Long.toString(rows.get(rows.size() - 1).getLong("place"));
+                    return extents(rows.stream()
+                                    .filter(row -> row.getLong("bucket") == 0)
+                                    .filter(row -> String.valueOf(row.getString("entity"))
+                                            .startsWith(prefix))
+                                    .filter(row -> !row.isNull("head"))
+                                    .toList())
+                            .thenApply(found -> new EntityPage(found, next));
+                });
+    }
+
+    private CompletableFuture<List<Row>> byRange(long place, int max) {
+        var found = new ArrayList<Row>();
+        var reached = new AtomicLong(place);
+        return Futures.repeat(() -> {
+                    var start = reached.get();
+                    if (start == Long.MAX_VALUE || found.size() == max) return CompletableFuture.completedFuture(false);
+                    var end = requests.rangeEnd(start + 1);
+                    var read =
+                            cql.findPartitions(start, end, max - found.size()).setRoutingToken(new Murmur3Token(end));
+                    return requests.sendForAll(read).thenApply(rows -> {
+                        // A change of the ring may have split the range meanwhile.
+                        if (requests.rangeEnd(start + 1) < end) return true;
+                        found.addAll(rows);
+                        reached.set(end);
+                        return true;
+                    });
+                })
+                .thenApply(done -> found);
     }
 
     private CompletableFuture<List<EntityExtent>> extents(List<Row> firstPartitions) {

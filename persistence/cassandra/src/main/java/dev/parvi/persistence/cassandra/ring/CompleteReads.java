@@ -10,26 +10,40 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.OverlappingQuorums;
+import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads from a quorum of a repaired ring, and from all replicas of any other. The package description explains the rules. */
+/** Reads from a quorum where that is complete, and from more replicas elsewhere. The package description explains the rules. */
 public final class CompleteReads implements OverlappingQuorums {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.CompleteReads");
+
     private static final Duration DETECTION_MAX = Duration.ofMinutes(1);
+
+    /** A read may find an unverified server, and then a missing one. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private static final Murmur3TokenFactory TOKENS = new Murmur3TokenFactory();
 
     private final CqlSession session;
     private final RingWatch watch;
@@ -37,24 +51,12 @@ public final class CompleteReads implements OverlappingQuorums {
     private final Clocks clocks;
     private final Map<Node, SingleFlight<RingSource.View>> views = new ConcurrentHashMap<>();
     private final Map<Node, SingleFlight<String>> replications = new ConcurrentHashMap<>();
-    private final SingleFlight<Boolean> otherServers;
-
-    /** What a quorum's answer is worth. */
-    private enum Answer {
-        COMPLETE,
-        /** Complete unless the only silent server has returned. */
-        DOUBTFUL,
-        OF_ANOTHER_RING,
-        /** Its coordinator has failed since, or the ring was repaired only during the read. */
-        UNCHECKED
-    }
 
     public CompleteReads(CqlSession session, RingWatch watch, StoreHost host) {
         this.session = session;
         this.watch = watch;
         this.host = host;
         this.clocks = host.clocks();
-        this.otherServers = new SingleFlight<>(this::areOtherServersUp, host.timer());
     }
 
     @Override
@@ -62,25 +64,7 @@ public final class CompleteReads implements OverlappingQuorums {
         if (watch.last() == null) return watch.look().thenCompose(first -> execute(statement, isOfEachAppend));
         var isRead = statement instanceof BoundStatement bound
                 && bound.getPreparedStatement().getQuery().startsWith("SELECT");
-        return isRead ? read(statement, isOfEachAppend, true) : send(statement);
-    }
-
-    private CompletableFuture<AsyncResultSet> read(Statement<?> read, boolean isOfEachAppend, boolean mayRepeat) {
-        var known = Objects.requireNonNull(watch.last());
-        // A serial read also completes unfinished transactions.
-        if (!known.record().isRepaired()
-                && !Objects.requireNonNull(read.getConsistencyLevel()).isSerial()) return fromAll(read);
-        return send(read)
-                .thenCompose(rows -> judge(rows, known, isOfEachAppend).thenCompose(answer -> switch (answer) {
-                    case COMPLETE -> CompletableFuture.completedFuture(rows);
-                    case DOUBTFUL -> fromAllIfAvailable(read, rows);
-                    case OF_ANOTHER_RING -> fromAll(read);
-                    case UNCHECKED ->
-                        mayRepeat
-                                ? read(read, isOfEachAppend, false)
-                                : CompletableFuture.failedFuture(
-                                        new NotServing("Cassandra does not confirm which replicas it has read"));
-                }));
+        return isRead ? new Attempt(statement, isOfEachAppend, known().unverified(), 1).run() : send(statement);
     }
 
     /**
@@ -108,89 +92,153 @@ public final class CompleteReads implements OverlappingQuorums {
                 && !known.checksReplication(true);
     }
 
-    private CompletableFuture<Answer> judge(AsyncResultSet rows, KnownRing before, boolean isOfEachAppend) {
-        var last = Objects.requireNonNull(watch.last());
-        return (last.isRecent(clocks.now()) ? CompletableFuture.completedFuture(last) : watch.look())
-                .thenCompose(known -> {
-                    var record = known.record();
-                    if (!record.isRepaired()) return CompletableFuture.completedFuture(Answer.OF_ANOTHER_RING);
-                    if (record.version() != before.record().version())
-                        return CompletableFuture.completedFuture(Answer.UNCHECKED);
-                    if (known.checksServers(clocks.now()))
-                        return ask(rows, views, watch.source()::view, view -> judge(view, known));
-                    if (!known.checksReplication(isOfEachAppend))
-                        return CompletableFuture.completedFuture(Answer.COMPLETE);
-                    return ask(
-                            rows,
-                            replications,
-                            watch.source()::replication,
-                            replication ->
-                                    replication.equals(record.topology().replication()) ? Answer.COMPLETE : onChange());
-                });
+    @Override
+    public long rangeEnd(long token) {
+        return known().rangeEnd(token);
     }
 
-    private Answer judge(RingSource.View view, KnownRing known) {
-        if (!view.topology().equals(known.record().topology())) return onChange();
-        if (!known.hasReturningServer(view, clocks.now())) return Answer.COMPLETE;
-        return known.countSilent(view) > 1 ? Answer.OF_ANOTHER_RING : Answer.DOUBTFUL;
-    }
-
-    private Answer onChange() {
-        var unused = watch.look();
-        return Answer.OF_ANOTHER_RING;
-    }
-
-    /** Asks the coordinator of these rows, in a request that begins after this call. */
-    private <T> CompletableFuture<Answer> ask(
-            AsyncResultSet rows,
-            Map<Node, SingleFlight<T>> shared,
-            Function<Node, CompletableFuture<T>> request,
-            Function<T, Answer> judge) {
-        var coordinator = Objects.requireNonNull(rows.getExecutionInfo().getCoordinator());
-        return shared.computeIfAbsent(
-                        coordinator, server -> new SingleFlight<>(() -> request.apply(server), host.timer()))
-                .ask()
-                .handle((found, failure) -> failure == null ? judge.apply(found) : Answer.UNCHECKED);
-    }
-
-    /** If the coordinator cannot ask all replicas although all other servers are up, it takes the silent server for dead, and has not used it for these rows. */
-    private CompletableFuture<AsyncResultSet> fromAllIfAvailable(Statement<?> read, AsyncResultSet rows) {
-        return send(read.setConsistencyLevel(ConsistencyLevel.ALL)
-                        .setNode(rows.getExecutionInfo().getCoordinator()))
-                .exceptionallyCompose(failure -> isUnavailable(failure)
-                        ? otherServers
-                                .ask()
-                                .thenCompose(areUp -> areUp ? CompletableFuture.completedFuture(rows) : fromAll(read))
-                        : CompletableFuture.failedFuture(failure));
-    }
-
-    /** Leaves out the silent server, which would delay each read if it is frozen. */
-    private CompletableFuture<Boolean> areOtherServersUp() {
-        var known = Objects.requireNonNull(watch.last());
-        return watch.source()
-                .identities(known::hasAnswered)
-                .thenApply(up -> known.record().isRepaired() && up.size() >= known.localServers() - 1);
-    }
-
-    private CompletableFuture<AsyncResultSet> fromAll(Statement<?> read) {
-        return send(read.setConsistencyLevel(ConsistencyLevel.ALL))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        isUnavailable(failure)
-                                ? new NotServing(
-                                        "a replica in Cassandra is down or missing, and reads need all replicas until the changed ring is repaired")
-                                : failure));
-    }
-
-    private static boolean isUnavailable(Throwable failure) {
-        var cause = Failures.cause(failure);
-        return cause instanceof UnavailableException
-                || cause instanceof AllNodesFailedException all
-                        && all.getAllErrors().values().stream()
-                                .flatMap(List::stream)
-                                .anyMatch(UnavailableException.class::isInstance);
+    private KnownRing known() {
+        return Objects.requireNonNull(watch.last());
     }
 
     private CompletableFuture<AsyncResultSet> send(Statement<?> statement) {
         return session.executeAsync(statement).toCompletableFuture();
+    }
+
+    private static OptionalLong tokenOf(Statement<?> read) {
+        var key = read.getRoutingKey();
+        var token = key == null ? read.getRoutingToken() : TOKENS.hash(key);
+        return token instanceof Murmur3Token murmur ? OptionalLong.of(murmur.getValue()) : OptionalLong.empty();
+    }
+
+    /** One attempt at a read. It acts on what is known of the ring, and then checks that its coordinator knew no more. */
+    private final class Attempt {
+        private final KnownRing ring = known();
+        private final Moment begun = clocks.now();
+        private final Statement<?> read;
+        private final boolean isOfEachAppend;
+        private final OptionalLong token;
+        private final RangeReplicas range;
+        private final int number;
+
+        Attempt(Statement<?> read, boolean isOfEachAppend, Set<UUID> unverified, int number) {
+            this.read = read;
+            this.isOfEachAppend = isOfEachAppend;
+            this.token = tokenOf(read);
+            this.range = ring.range(token, unverified);
+            this.number = number;
+        }
+
+        CompletableFuture<AsyncResultSet> run() {
+            var isSerial = Objects.requireNonNull(read.getConsistencyLevel()).isSerial();
+            // The request for a further page has the level and the coordinator of the page before.
+            var usual = isSerial || read.getPagingState() == null ? read : at(watch.quorum(), null);
+            if (range.trustsQuorum()) return send(usual).thenCompose(this::check);
+            // A serial read also completes unfinished transactions.
+            return isSerial ? send(read).thenCompose(completed -> fromMore()) : fromMore();
+        }
+
+        private CompletableFuture<AsyncResultSet> fromMore() {
+            var reliable = ring.reliableReplicas(range, host.random());
+            return reliable.isEmpty()
+                    ? fromAll(ring.isFresh(begun))
+                    : through(reliable)
+                            .handle((rows, failure) -> failure == null ? check(rows) : onFailure(failure, false))
+                            .thenCompose(next -> next);
+        }
+
+        private CompletableFuture<AsyncResultSet> fromAll(boolean isFinal) {
+            return send(at(ConsistencyLevel.ALL, null)).exceptionallyCompose(failure -> onFailure(failure, isFinal));
+        }
+
+        /**
+         * Lets each of these replicas coordinate the read, until one reaches all replicas. A coordinator that reaches no more than a quorum must
+         * read its own data, and repairs the quorum with it. The last result therefore has the data of all of them.
+         */
+        private CompletableFuture<AsyncResultSet> through(List<Node> replicas) {
+            var coordinator = replicas.get(0);
+            return send(at(ConsistencyLevel.ALL, coordinator)).exceptionallyCompose(failure -> {
+                var alive = RequestFailure.unavailable(failure).map(UnavailableException::getAlive);
+                if (alive.isEmpty()
+                        || (alive.get() > range.quorum() && range.move().isPending()))
+                    return CompletableFuture.failedFuture(failure);
+                var rows = send(at(watch.quorum(), coordinator));
+                return replicas.size() == 1
+                        ? rows
+                        : rows.thenCompose(repaired -> through(replicas.subList(1, replicas.size())));
+            });
+        }
+
+        private Statement<?> at(ConsistencyLevel level, @Nullable Node coordinator) {
+            return read.setConsistencyLevel(level).setNode(coordinator);
+        }
+
+        /** A missing replica may have stopped or returned since the last look. A read of several ranges is repeated in parts by its sender. */
+        private CompletableFuture<AsyncResultSet> onFailure(Throwable failure, boolean isFinal) {
+            var cause = Failures.cause(failure);
+            if (!(cause instanceof AllNodesFailedException || cause instanceof UnavailableException))
+                return CompletableFuture.failedFuture(failure);
+            if (token.isEmpty() || number == ATTEMPTS_MAX || isFinal)
+                return CompletableFuture.failedFuture(new NotServing(ring.refusal(range), cause));
+            return watch.look().thenCompose(next -> repeat(next.unverified()));
+        }
+
+        private CompletableFuture<AsyncResultSet> check(AsyncResultSet rows) {
+            var coordinator = Objects.requireNonNull(rows.getExecutionInfo().getCoordinator());
+            return (known().isRecent(clocks.now()) ? CompletableFuture.completedFuture(known()) : watch.look())
+                    .thenCompose(known -> {
+                        var topology = known.record().topology();
+                        if (known.record().sinceMillis() != ring.record().sinceMillis())
+                            return repeat(known.unverified());
+                        if (known.checksServers(clocks.now()))
+                            return ask(
+                                    coordinator,
+                                    views,
+                                    watch.source()::shortView,
+                                    view -> view.layout().topology().equals(topology)
+                                            ? check(rows, known.unverified(view, begun, clocks.now()))
+                                            : onChange());
+                        if (!known.checksReplication(isOfEachAppend)) return CompletableFuture.completedFuture(rows);
+                        return ask(
+                                coordinator,
+                                replications,
+                                watch.source()::replication,
+                                replication -> replication.equals(topology.replication())
+                                        ? CompletableFuture.completedFuture(rows)
+                                        : onChange());
+                    });
+        }
+
+        private CompletableFuture<AsyncResultSet> check(AsyncResultSet rows, Set<UUID> unverified) {
+            var actual = ring.range(token, unverified);
+            return actual.trustsQuorum() || range.unverified().containsAll(actual.unverified())
+                    ? CompletableFuture.completedFuture(rows)
+                    : repeat(unverified);
+        }
+
+        private CompletableFuture<AsyncResultSet> onChange() {
+            var unused = watch.look();
+            return fromAll(false);
+        }
+
+        /** Asks the coordinator in a request that begins after this call. If it has failed meanwhile, its rows do not count. */
+        private <T> CompletableFuture<AsyncResultSet> ask(
+                Node coordinator,
+                Map<Node, SingleFlight<T>> shared,
+                Function<Node, CompletableFuture<T>> request,
+                Function<T, CompletableFuture<AsyncResultSet>> onAnswer) {
+            return shared.computeIfAbsent(
+                            coordinator, server -> new SingleFlight<>(() -> request.apply(server), host.timer()))
+                    .ask()
+                    .handle((found, failure) -> failure == null ? onAnswer.apply(found) : repeat(range.unverified()))
+                    .thenCompose(next -> next);
+        }
+
+        private CompletableFuture<AsyncResultSet> repeat(Set<UUID> unverified) {
+            return number < ATTEMPTS_MAX
+                    ? new Attempt(read, isOfEachAppend, unverified, number + 1).run()
+                    : CompletableFuture.failedFuture(
+                            new NotServing("Cassandra does not confirm which replicas it has read"));
+        }
     }
 }

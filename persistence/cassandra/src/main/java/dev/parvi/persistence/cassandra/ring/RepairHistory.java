@@ -6,33 +6,40 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds out from Cassandra's records whether repairs have covered all tokens of all tables. The record of a session keeps only one of its ranges,
+ * Finds out from Cassandra's records when each range was last repaired in all tables. The record of a session keeps only one of its ranges,
  * so it only leads to the record of the whole repair.
  */
 final class RepairHistory {
     private static final Pattern RANGE = Pattern.compile("\\((-?\\d+),(-?\\d+)]");
 
     /** Each of these leaves out some replicas or some data. */
-    private static final List<String> PARTIAL = List.of("incremental", "forceRepair", "pullRepair", "paxosOnly");
+    private static final List<String> PARTIAL = List.of("forceRepair", "pullRepair", "paxosOnly");
 
     private final CqlSession session;
     private final String keyspace;
-    private final Map<UUID, Row> finished = new ConcurrentHashMap<>();
+    private final Map<UUID, Repair> finished = new ConcurrentHashMap<>();
+
+    /** @param ranges those in which it has succeeded with all replicas */
+    record Repair(long begunMillis, boolean isFull, Set<String> ranges) {}
 
     RepairHistory(CqlSession session, String keyspace) {
         this.session = session;
@@ -40,48 +47,43 @@ final class RepairHistory {
     }
 
     /** @param datacenter the only one whose replicas matter */
-    CompletableFuture<Boolean> isCompleteSince(long millis, Optional<String> datacenter) {
+    CompletableFuture<TokenMap<RingSource.Repaired>> since(long millis, Optional<String> datacenter) {
+        var never = TokenMap.of(RingSource.Repaired.NEVER);
         var tables = session.getMetadata().getKeyspace(keyspace).stream()
                 .flatMap(found -> found.getTables().keySet().stream())
                 .toList();
-        var isComplete = CompletableFuture.completedFuture(!tables.isEmpty());
-        for (var table : tables)
-            isComplete = isComplete.thenCompose(soFar -> soFar
-                    ? covers(table.asInternal(), Instant.ofEpochMilli(millis), datacenter)
-                    : CompletableFuture.completedFuture(false));
-        return isComplete.handle((result, failure) -> {
-            // The risk says how to confirm a repair without this permission.
-            if (failure != null && Failures.cause(failure) instanceof UnauthorizedException) return false;
-            if (failure != null) throw RequestFailure.toContract(failure);
-            if (result) finished.clear();
-            return result;
-        });
+        finished.values().removeIf(repair -> repair.begunMillis <= millis);
+        var found = new ArrayList<TokenMap<RingSource.Repaired>>();
+        return Futures.inTurn(
+                        tables,
+                        table -> found.contains(never)
+                                ? Futures.done()
+                                : repairsOf(table.asInternal(), millis, datacenter)
+                                        .thenAccept(repairs -> found.add(latest(repairs))))
+                .handle((done, failure) -> {
+                    // The risk says how to confirm a repair without this permission.
+                    if (failure != null && Failures.cause(failure) instanceof UnauthorizedException) return never;
+                    if (failure != null) throw RequestFailure.toContract(failure);
+                    return found.stream().reduce(RepairHistory::ofBoth).orElse(never);
+                });
     }
 
-    private CompletableFuture<Boolean> covers(String table, Instant since, Optional<String> datacenter) {
+    private CompletableFuture<List<Repair>> repairsOf(String table, long sinceMillis, Optional<String> datacenter) {
         return find(
                         "parent_id FROM system_distributed.repair_history WHERE keyspace_name = ? AND columnfamily_name = ? AND id > maxTimeuuid(?)",
                         keyspace,
                         table,
-                        since)
+                        Instant.ofEpochMilli(sinceMillis))
                 .thenCompose(sessions -> Requests.forEach(
                         sessions.stream()
                                 .flatMap(row -> Stream.ofNullable(row.getUuid(0)))
                                 .distinct()
                                 .toList(),
-                        this::repair))
-                .thenApply(repairs -> coverAllTokens(repairs.stream()
-                        .flatMap(Optional::stream)
-                        .filter(repair -> since.isBefore(Objects.requireNonNull(repair.getInstant("started_at"))))
-                        .filter(repair -> isFull(
-                                Objects.requireNonNull(repair.getMap("options", String.class, String.class)),
-                                datacenter))
-                        .flatMap(repair ->
-                                Objects.requireNonNull(repair.getSet("successful_ranges", String.class)).stream())
-                        .toList()));
+                        id -> repair(id, datacenter)))
+                .thenApply(repairs -> repairs.stream().flatMap(Optional::stream).toList());
     }
 
-    private CompletableFuture<Optional<Row>> repair(UUID id) {
+    private CompletableFuture<Optional<Repair>> repair(UUID id, Optional<String> datacenter) {
         var known = finished.get(id);
         if (known != null) return CompletableFuture.completedFuture(Optional.of(known));
         return find(
@@ -90,13 +92,24 @@ final class RepairHistory {
                 .thenApply(rows -> {
                     var ended = rows.stream()
                             .filter(row -> !row.isNull("started_at") && !row.isNull("finished_at"))
-                            .findAny();
-                    ended.ifPresent(row -> finished.put(id, row));
+                            .findAny()
+                            .map(row -> repair(row, datacenter));
+                    ended.ifPresent(repair -> finished.put(id, repair));
                     return ended;
                 });
     }
 
-    static boolean isFull(Map<String, String> options, Optional<String> datacenter) {
+    private static Repair repair(Row row, Optional<String> datacenter) {
+        var options = Objects.requireNonNull(row.getMap("options", String.class, String.class));
+        return new Repair(
+                Objects.requireNonNull(row.getInstant("started_at")).toEpochMilli(),
+                "false".equals(options.get("incremental")),
+                hasAllReplicas(options, datacenter)
+                        ? Objects.requireNonNull(row.getSet("successful_ranges", String.class))
+                        : Set.of());
+    }
+
+    static boolean hasAllReplicas(Map<String, String> options, Optional<String> datacenter) {
         var datacenters = options.getOrDefault("dataCenters", "");
         return PARTIAL.stream().allMatch(option -> "false".equals(options.get(option)))
                 && options.getOrDefault("hosts", "").isEmpty()
@@ -106,20 +119,31 @@ final class RepairHistory {
                                 .isPresent());
     }
 
-    /** A range whose end is not after its start wraps around. */
-    static boolean coverAllTokens(List<String> ranges) {
-        var ends = new TreeMap<Long, Long>();
-        for (var text : ranges) {
-            var range = RANGE.matcher(text);
-            if (!range.matches()) continue;
-            var start = Long.parseLong(range.group(1));
-            var end = Long.parseLong(range.group(2));
-            ends.merge(start, start < end ? end : Long.MAX_VALUE, Math::max);
-            if (start >= end) ends.merge(Long.MIN_VALUE, end, Math::max);
-        }
-        var reached = Long.MIN_VALUE;
-        for (var range : ends.entrySet()) if (range.getKey() <= reached) reached = Math.max(reached, range.getValue());
-        return reached == Long.MAX_VALUE;
+    static TokenMap<RingSource.Repaired> latest(List<Repair> repairs) {
+        return begun(repairs.stream().filter(Repair::isFull))
+                .combine(begun(repairs.stream()), RingSource.Repaired::new);
+    }
+
+    private static TokenMap<Long> begun(Stream<Repair> repairs) {
+        return TokenMap.of(
+                0L,
+                repairs.sorted(Comparator.comparingLong(Repair::begunMillis))
+                        .flatMap(repair -> repair.ranges.stream()
+                                .map(RANGE::matcher)
+                                .filter(Matcher::matches)
+                                .map(range -> new TokenMap.Span<>(
+                                        Long.parseLong(range.group(1)),
+                                        Long.parseLong(range.group(2)),
+                                        repair.begunMillis)))
+                        .toList());
+    }
+
+    static TokenMap<RingSource.Repaired> ofBoth(
+            TokenMap<RingSource.Repaired> table, TokenMap<RingSource.Repaired> other) {
+        return table.combine(
+                other,
+                (one, two) -> new RingSource.Repaired(
+                        Math.min(one.fullMillis(), two.fullMillis()), Math.min(one.anyMillis(), two.anyMillis())));
     }
 
     private CompletableFuture<List<Row>> find(String query, Object... values) {

@@ -1,63 +1,109 @@
 package dev.parvi.persistence.cassandra.ring;
 
-import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What the store remembers of its ring.
  *
+ * @param disks for each server, a time at which its disk existed. A younger disk shows a replacement at the same address
  * @param sinceMillis no earlier than the last change, or 0 if the stored record could not be read
- * @param version the timestamp of its write. A change wins against the repair of an earlier ring
+ * @param version the timestamp of its write
  */
-record RingRecord(Topology topology, long sinceMillis, boolean isRepaired, long version) {
-    private static final String REPAIRED = "repaired";
+record RingRecord(Layout layout, Map<UUID, Long> disks, TokenMap<Move> moves, long sinceMillis, long version) {
+    /** A repair adds one to the version, so a change wins against all repairs of an earlier ring. */
+    private static final long VERSIONS_OF_A_CHANGE = 1_000_000;
 
-    /** Returns the record for a ring that is seen for the first time, or has changed in any way. */
-    static RingRecord of(RingSource.View view, long newestServerMillis) {
-        return new RingRecord(
-                view.topology(), Math.max(view.nowMillis(), newestServerMillis), false, view.nowMillis() * 1_000);
+    /** Returns the record for a ring that is seen for the first time. */
+    static RingRecord first(RingSource.View view, List<RingSource.Identity> servers) {
+        return of(view.layout(), Move.NONE, latestMillis(view, servers), view.nowMillis() * 1_000);
     }
 
-    static RingRecord unknown(Topology topology) {
-        return new RingRecord(topology, 0, false, 0);
+    static RingRecord unknown(Layout layout) {
+        return of(layout, Move.unknown(0), 0, 0);
     }
 
-    static RingRecord parse(String text, long version) {
-        var parts = text.split(" ", 4);
-        var servers = Stream.of(parts[2].split(",")).map(UUID::fromString).collect(Collectors.toSet());
-        return new RingRecord(
-                new Topology(parts[3], servers), Long.parseLong(parts[1]), parts[0].equals(REPAIRED), version);
+    static RingRecord of(Layout layout, Move everywhere, long sinceMillis, long version) {
+        var disks =
+                layout.topology().servers().stream().collect(Collectors.toMap(server -> server, server -> sinceMillis));
+        return new RingRecord(layout, disks, TokenMap.of(everywhere), sinceMillis, version);
     }
 
-    String text() {
-        var servers = topology.servers().stream().map(UUID::toString).collect(Collectors.joining(","));
-        return (isRepaired ? REPAIRED : "changed") + " " + sinceMillis + " " + servers + " " + topology.replication();
+    private static long latestMillis(RingSource.View view, List<RingSource.Identity> servers) {
+        return servers.stream().mapToLong(RingSource.Identity::createdMillis).reduce(view.nowMillis(), Math::max);
+    }
+
+    Topology topology() {
+        return layout.topology();
     }
 
     boolean isUnknown() {
         return sinceMillis == 0;
     }
 
+    boolean isRepaired() {
+        return moves.isEverywhere(Move.NONE);
+    }
+
+    /** Returns the new replicas of the moves that match. */
+    Set<UUID> newReplicas(Predicate<Move> matches) {
+        return moves.values()
+                .filter(matches)
+                .flatMap(move -> move.newReplicas().stream())
+                .collect(Collectors.toSet());
+    }
+
     /** Returns this record if the ring is the same. */
-    RingRecord after(RingSource.View view, long newestServerMillis) {
-        var hasSameServers = topology.servers().equals(view.topology().servers()) && newestServerMillis <= sinceMillis;
-        if (hasSameServers && topology.equals(view.topology())) return this;
-        var changed = of(view, newestServerMillis);
+    RingRecord after(RingSource.View view, List<RingSource.Identity> servers, Predicate<UUID> isAnswering) {
+        var next = view.layout();
+        var replaced = servers.stream()
+                .filter(server -> server.createdMillis() > disks.getOrDefault(server.hostId(), Long.MAX_VALUE))
+                .map(RingSource.Identity::hostId)
+                .collect(Collectors.toSet());
+        var hasSameServers = replaced.isEmpty()
+                && (layout.places().isEmpty()
+                        ? topology().servers().equals(next.topology().servers())
+                        : layout.places().equals(next.places()));
+        if (hasSameServers && topology().equals(next.topology()))
+            return layout.places().isEmpty() ? new RingRecord(next, disks, moves, sinceMillis, version + 1) : this;
         // Only a change of the replication has a time, so only its repair counts even before a node has noticed it.
-        var since = Math.max(sinceMillis + 1, hasSameServers ? view.alteredMillis() : changed.sinceMillis);
-        return new RingRecord(view.topology(), since, false, Math.max(version + 2, changed.version));
+        var since = Math.max(sinceMillis + 1, hasSameServers ? view.alteredMillis() : latestMillis(view, servers));
+        return new RingRecord(
+                next,
+                next.topology().servers().stream()
+                        .collect(Collectors.toMap(
+                                server -> server,
+                                server -> replaced.contains(server) ? since : disks.getOrDefault(server, since))),
+                moves.combine(new LayoutChange(layout, next, replaced).moves(isAnswering, since), Move::then),
+                since,
+                Math.max(version + VERSIONS_OF_A_CHANGE, view.nowMillis() * 1_000));
+    }
+
+    /** Returns this record if no range has become complete. */
+    RingRecord after(TokenMap<RingSource.Repaired> repairs, Set<UUID> bootstrapped) {
+        return with(moves.combine(repairs, (move, repaired) -> move.after(repaired, bootstrapped)));
     }
 
     RingRecord repaired() {
-        return new RingRecord(topology, sinceMillis, true, version + 1);
+        return with(TokenMap.of(Move.NONE));
     }
 
-    /** Names this change, so that an operator's confirmation applies to no later one. */
-    String changeId() {
-        return UUID.nameUUIDFromBytes(text().getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .substring(0, 8);
+    private RingRecord with(TokenMap<Move> left) {
+        return left.equals(moves) ? this : new RingRecord(layout, disks, left, sinceMillis, version + 1);
+    }
+
+    /** Returns the percentage of the tokens that wait for a repair, rounded up. */
+    int movedPercent() {
+        var share = 0.0;
+        var start = (double) Long.MIN_VALUE;
+        for (var range : moves.byEnd().entrySet()) {
+            if (range.getValue().isPending()) share += (range.getKey() - start) / 0x1p64;
+            start = range.getKey();
+        }
+        return (int) Math.min(100, Math.ceil(share * 100));
     }
 }

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
  *
  * @param others what the remaining servers see
  */
-record RingViews(RingSource.View common, List<Topology> others) {
+record RingViews(RingSource.View common, List<Layout> others) {
     /** Asks only one server if that shows the expected ring. */
     static CompletableFuture<RingViews> ask(
-            RingSource source, List<RingSource.Identity> servers, Optional<Topology> expected, RandomGenerator random) {
+            RingSource source, List<RingSource.Identity> servers, Optional<Layout> expected, RandomGenerator random) {
         var asked = servers.get(random.nextInt(servers.size()));
         return source.view(asked.server()).thenCompose(first -> {
-            if (expected.equals(Optional.of(first.topology())))
+            if (expected.equals(Optional.of(first.layout())))
                 return CompletableFuture.completedFuture(new RingViews(first, List.of()));
             var rest = servers.stream()
                     .filter(each -> !each.hostId().equals(asked.hostId()))
@@ -35,15 +35,15 @@ record RingViews(RingSource.View common, List<Topology> others) {
 
     /** All nodes break a tie in the same way. */
     static RingViews of(List<RingSource.View> views) {
-        var rings = views.stream().map(RingSource.View::topology).toList();
+        var rings = views.stream().map(RingSource.View::layout).toList();
         var common = Collections.max(
                 views,
-                Comparator.comparingInt((RingSource.View view) -> Collections.frequency(rings, view.topology()))
-                        .thenComparing(view -> view.topology().toString()));
+                Comparator.comparingInt((RingSource.View view) -> Collections.frequency(rings, view.layout()))
+                        .thenComparing(view -> view.layout().toString()));
         return new RingViews(
                 common,
                 rings.stream()
-                        .filter(ring -> !ring.equals(common.topology()))
+                        .filter(ring -> !ring.equals(common.layout()))
                         .distinct()
                         .toList());
     }

@@ -1,40 +1,37 @@
 package dev.parvi.persistence.cassandra.ring;
 
 import java.util.Collections;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * What decides which servers are the replicas that agree on writes.
+ * The part of a {@link Layout} that is cheap enough to check after a read.
  *
- * @param replication their factors, such as {@code {east=3, west=3}}
+ * @param replication the factors of the replicas that agree on writes, such as {@code {east=3, west=3}}
  * @param servers host ids
  */
 public record Topology(String replication, Set<UUID> servers) {
-    private static final Pattern FACTOR = Pattern.compile("=(\\d+)");
+    /** The name of the factor of {@code SimpleStrategy}. */
+    static final String SIMPLE = "replication_factor";
+
+    private static final Pattern FACTOR = Pattern.compile("(?:\\{|, )([^=]+)=(\\d+)");
 
     public Topology {
         servers = Collections.unmodifiableSet(new TreeSet<>(servers));
     }
 
-    int replicas() {
+    /** Returns the factors by datacenter. */
+    Map<String, Integer> factors() {
         return FACTOR.matcher(replication)
                 .results()
-                .mapToInt(factor -> Integer.parseInt(factor.group(1)))
-                .sum();
+                .collect(Collectors.toMap(factor -> factor.group(1), factor -> Integer.parseInt(factor.group(2))));
     }
 
-    /** Returns the server that only one of the two has, if they differ in nothing else. */
-    Optional<UUID> onlyDifference(Topology other) {
-        var different = Stream.concat(servers.stream(), other.servers.stream())
-                .filter(server -> servers.contains(server) != other.servers.contains(server))
-                .toList();
-        return different.size() == 1 && replication.equals(other.replication)
-                ? Optional.of(different.get(0))
-                : Optional.empty();
+    int replicas() {
+        return factors().values().stream().mapToInt(factor -> factor).sum();
     }
 }

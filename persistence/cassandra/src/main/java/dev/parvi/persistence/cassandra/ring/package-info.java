@@ -5,33 +5,44 @@
  * a change of the replication, or as a copy of one survivor, as after a replacement or {@code removenode}. A takeover commits what it has read, so
  * no repair could bring the missed events back. This package restores the assumption for all statements, so no protocol needs a rule of its own.
  *
- * <h2>A changed ring</h2>
+ * <h2>The rule</h2>
  *
- * <p>The store keeps a {@code RingRecord}: its servers, its replication, and whether they were repaired since they changed. {@code RingWatch}
- * compares it with the ring before the first read, and every few seconds. Until the repair, {@code CompleteReads} asks all replicas, which also
- * repairs what it reads. Paxos cannot ask all, so such a read follows each serial read, and precedes each conditional write.
+ * <p>A read must include more reliable replicas of its range than may lack an acknowledged write: two of three. A replica is not reliable if it is
+ * <i>new</i> since the last repair of the range, or <i>unverified</i>. {@code RangeReplicas} has the arithmetic.
  *
- * <h2>Before the change is noticed</h2>
+ * <p>A client cannot choose the replicas of a read. If a quorum may have too few reliable ones, {@code CompleteReads} asks for all replicas. If only a
+ * quorum is alive, it repeats the read with each reliable replica as the coordinator: that one must then be in the quorum, and its read repair passes
+ * its data on to the next read. A statement for several ranges is split if it cannot reach all replicas. Paxos cannot ask more than a quorum, so
+ * such a read follows each serial read, and precedes each conditional write.
+ *
+ * <h2>New replicas</h2>
+ *
+ * <p>The store keeps a {@code RingRecord}: the tokens and racks of its servers, its replication, and a {@code Move} for each range that waits for a
+ * repair. {@code RingWatch} compares it with the ring before the first read, and every few seconds. {@code LayoutChange} finds the moves. A replica
+ * that has got the data of its predecessor, as in a join or a decommission, is as reliable as that one was.
+ *
+ * <h2>Before a change is noticed</h2>
  *
  * <p>A server writes a change to its system tables before it routes requests by it. A read was therefore complete if its coordinator still shows
- * the repaired ring <i>afterwards</i>. Concurrent reads share that check, and it is left out while no harmful change can have happened:
+ * the recorded ring <i>afterwards</i>. Concurrent reads share that check, and it is left out while no harmful change can have happened:
  *
  * <ul>
  *   <li>A replacement or {@code removenode} ends at least 30 s after the loss of a server. The servers need no check while each has answered
  *       more recently.
  *   <li>The replication needs no check on a ring of up to three servers that all are replicas.
- *   <li>With three replicas or more, the reads of epochs and fences do not check the replication, because each append waits for them. One more
- *       replica leaves the quorums overlapping.
+ *   <li>On a repaired ring with three replicas or more, the reads of epochs and fences do not check the replication, because each append waits for
+ *       them. One more replica leaves the quorums overlapping.
  * </ul>
  *
- * <p>A replacement at the same address keeps the host id, and serves as a replica before it accepts clients. While a coordinator has news of a
- * server that does not answer here, reads therefore ask all replicas if these are available. The age of its data then identifies the new server.
+ * <p>A replacement at the same address keeps the host id, and serves as a replica before it accepts clients. A server is therefore unverified while
+ * a coordinator has news that may be its start, and it does not answer here. The age of its data then shows whether it is new.
  *
  * <h2>What no client can ensure</h2>
  *
  * <p>Cassandra's transactions are not atomic across a change that adds two replicas at once. An entity that has two writers at that moment can
- * lose an event, so the manual adds replicas one at a time. A replacement at the same address also goes unseen until it accepts clients
- * if another replica is cut off from the coordinator but not from the node, or is down in another datacenter.
+ * lose an event, so the manual adds replicas one at a time. If a replica is down and more than a quorum are alive, as with a second datacenter, a
+ * coordinator may leave itself out. A moved range is then refused. An unverified server is nearly always a restarted one, so reads go on, and can
+ * miss a write in the seconds in which a replacement at the same address accepts no clients yet.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.ring;

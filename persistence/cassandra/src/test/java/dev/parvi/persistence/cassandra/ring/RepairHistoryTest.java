@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,8 +29,23 @@ final class RepairHistoryTest {
                 "(7,-5] | false",
                 "'' | false"
             })
-    void repairs_must_cover_all_tokens(String ranges, boolean isCovered) {
-        assertThat(RepairHistory.coverAllTokens(List.of(ranges.split(" ")))).isEqualTo(isCovered);
+    void ranges_add_up_to_the_ring(String ranges, boolean isCovered) {
+        assertThat(latest(full(5, ranges)).isEverywhere(new RingSource.Repaired(5, 5)))
+                .isEqualTo(isCovered);
+    }
+
+    @Test
+    void a_range_counts_with_the_earliest_of_the_last_repairs_of_its_tables() {
+        var events = latest(full(7, "(0,10]"), new RepairHistory.Repair(9, false, Set.of("(5,20]")), full(3, "(0,20]"));
+        var both = RepairHistory.ofBoth(events, latest(full(8, "(0,15]")));
+
+        assertThat(LongStream.of(0, 1, 6, 11, 16).mapToObj(both::at))
+                .containsExactly(
+                        RingSource.Repaired.NEVER,
+                        new RingSource.Repaired(7, 7),
+                        new RingSource.Repaired(7, 8),
+                        new RingSource.Repaired(3, 8),
+                        RingSource.Repaired.NEVER);
     }
 
     @ParameterizedTest
@@ -36,15 +54,23 @@ final class RepairHistoryTest {
         "dataCenters, 'west,east', true",
         "dataCenters, west, false",
         "hosts, first, false",
-        "incremental, true, false",
+        "incremental, true, true",
         "forceRepair, true, false",
         "pullRepair, true, false",
         "paxosOnly, true, false"
     })
-    void a_repair_counts_only_with_all_data_of_all_voting_replicas(String option, String value, boolean counts) {
+    void a_repair_counts_only_with_all_voting_replicas(String option, String value, boolean counts) {
         var options = new HashMap<>(FULL);
         options.put(option, value);
 
-        assertThat(RepairHistory.isFull(options, Optional.of("east"))).isEqualTo(counts);
+        assertThat(RepairHistory.hasAllReplicas(options, Optional.of("east"))).isEqualTo(counts);
+    }
+
+    private static RepairHistory.Repair full(long begunMillis, String ranges) {
+        return new RepairHistory.Repair(begunMillis, true, Set.of(ranges.split(" ")));
+    }
+
+    private static TokenMap<RingSource.Repaired> latest(RepairHistory.Repair... repairs) {
+        return RepairHistory.latest(List.of(repairs));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ final class RingViewsTest {
         var views = RingViews.of(List.of(view(4), view(3), view(3)));
 
         assertThat(views.common()).isEqualTo(view(3));
-        assertThat(views.others()).containsExactly(view(4).topology());
+        assertThat(views.others()).containsExactly(view(4).layout());
     }
 
     @Test
@@ -25,6 +26,6 @@ final class RingViewsTest {
 
     private static RingSource.View view(int servers) {
         var ids = IntStream.range(0, servers).mapToObj(n -> new UUID(0, n)).collect(Collectors.toSet());
-        return new RingSource.View(new Topology("{east=3}", ids), 0, 0, Map.of());
+        return new RingSource.View(Layout.of(new Topology("{east=3}", ids)), 0, 0, Map.of(), Set.of());
     }
 }

@@ -24,13 +24,18 @@ final class BlockingRing {
     private static final int POLL_MILLIS = 100;
 
     final EventLoop loop = new EventLoop(1, null);
-    final SimulatedRing ring = new SimulatedRing(loop);
+    final SimulatedRing ring;
     final RingStores stores;
 
     /** Fair, because some tests read without a pause until another thread has written. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     BlockingRing(int partitionEvents) {
+        this(partitionEvents, RingShape.THREE);
+    }
+
+    BlockingRing(int partitionEvents, RingShape shape) {
+        ring = new SimulatedRing(loop, shape, 3);
         stores = RingStores.withPartitionsOf(partitionEvents);
     }
 
@@ -47,16 +52,28 @@ final class BlockingRing {
         loop.await(failing.land()).join();
     }
 
+    /** Returns the sector of the first partition of an entity. */
+    int sectorOf(String entity) {
+        var read = StatementKind.of("SELECT DISTINCT head FROM parvi.event WHERE entity = ? AND bucket = ?")
+                .prepared
+                .bind(entity, 0L);
+        return ring.sectorOf("event", RingRequest.of(read).partitions().get(0));
+    }
+
     Replica replica(int number) {
-        return ring.servers().replicas().get(number);
+        return ring.servers().all().get(number).data;
     }
 
     /** Stops a replica during the action, so that the other two are the quorum. Its hints expire. */
     <T> T without(int number, Supplier<T> action) {
-        replica(number).stop();
+        return without(ring.servers().all().get(number), action);
+    }
+
+    <T> T without(RingServer server, Supplier<T> action) {
+        server.data.stop();
         var result = action.get();
         loop.sleep(POLL_MILLIS);
-        replica(number).start();
+        server.data.start();
         return result;
     }
 

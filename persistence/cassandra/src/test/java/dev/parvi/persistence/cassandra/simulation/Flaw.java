@@ -29,8 +29,8 @@ public enum Flaw {
     }
 
     SimulatedRing applyTo(SimulatedRing ring) {
-        if (this == UNSEEN_RING_CHANGES) ring.servers().lag(Integer.MAX_VALUE);
-        if (this == LATE_RING_CHANGES) ring.servers().lag(5_000);
+        if (this == UNSEEN_RING_CHANGES) ring.systemTables().lag(Integer.MAX_VALUE);
+        if (this == LATE_RING_CHANGES) ring.systemTables().lag(5_000);
         ring.drop(write -> switch (this) {
             case NO_FENCES -> write.kind().text.contains("fence(owner, taker, number, entities)");
             case NO_WATERMARKS -> write.kind().text.startsWith("UPDATE parvi.meta");

@@ -142,8 +142,8 @@ final class OldRingTest {
         var append = new Append("a/1", 1, "w", List.of(new Record(erasure.bytes(), "", Set.of())));
 
         get(simulated.without(2, () -> store.append(append)));
-        ring.servers().replicas().forEach(Replica::compact);
-        ring.servers().repair();
+        ring.servers().all().forEach(server -> server.data.compact());
+        ring.operator().repair();
 
         assertThat(entries()).isEmpty();
     }

@@ -17,6 +17,7 @@ final class Paxos {
     private final EventLoop loop;
     private final String table;
     private final RowKey partition;
+    private final int sector;
     private long ballot;
 
     /** The last decided write. It may not have reached any replica yet. */
@@ -35,11 +36,12 @@ final class Paxos {
         this.loop = loop;
         this.table = table;
         this.partition = partition;
+        this.sector = ring.sectorOf(table, partition);
     }
 
     /** Returns a quorum that has all decided writes, or no replica if too few are up. */
     List<Replica> prepare() {
-        var quorum = ring.quorum();
+        var quorum = ring.quorum(sector);
         if (quorum.isEmpty()) return quorum;
         ballot = Math.max(ballot + 1, loop.millis() * 1_000);
         if (proposed != null && loop.chance(50)) decide(proposed, quorum);
@@ -48,8 +50,12 @@ final class Paxos {
         return quorum;
     }
 
-    void finish(List<Replica> quorum) {
-        if (decided != null && !isCommitted) commit(quorum);
+    void finish(int moved, List<Replica> quorum) {
+        if (moved == sector && decided != null && !isCommitted) commit(quorum);
+    }
+
+    void handOver(int moved, Replica from, Replica to) {
+        if (moved == sector && witnesses.contains(from)) witnesses.add(to);
     }
 
     void decide(PartitionData mutation, List<Replica> quorum) {
@@ -81,13 +87,13 @@ final class Paxos {
     }
 
     private void propose(PartitionData mutation, Consumer<Boolean> onApplied) {
-        if (ring.quorum().isEmpty()
+        if (ring.quorum(sector).isEmpty()
                 || ring.faults().loses()
                 || table.equals("event") && ring.faults().hitsAppend() && loop.chance(25)) {
             proposed = mutation;
             return;
         }
-        decide(mutation, ring.quorum());
+        decide(mutation, ring.quorum(sector));
         ring.replicate(table, partition, mutation, () -> {
             if (decided == mutation) isCommitted = true;
             onApplied.accept(true);

@@ -5,13 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
-/** One server, which has a replica of every partition. Its commit log is synced, so it keeps its data when it stops. */
+/** The data of one server. Its commit log is synced, so it keeps its data when it stops. It also keeps the ranges that it has given up. */
 final class Replica {
     private final Map<String, Map<RowKey, PartitionData>> tables = new TreeMap<>();
     private final List<Runnable> hints = new ArrayList<>();
     private boolean isUp = true;
-    private boolean isLost;
+    private boolean runs = true;
 
     Map<RowKey, PartitionData> partitions(String table) {
         return tables.computeIfAbsent(table, first -> new LinkedHashMap<>());
@@ -23,8 +24,17 @@ final class Replica {
                 .merge(mutation);
     }
 
-    void streamTo(Replica other) {
-        tables.forEach((table, partitions) -> partitions.forEach((key, data) -> other.apply(table, key, data)));
+    void streamTo(Replica other, BiPredicate<String, RowKey> isSent) {
+        tables.forEach((table, partitions) -> partitions.forEach((key, data) -> {
+            if (isSent.test(table, key)) other.apply(table, key, data);
+        }));
+    }
+
+    /** Returns whether it has all that the other one has of this partition. */
+    boolean hasAllOf(Replica other, String table, RowKey partition) {
+        var copy = new PartitionData();
+        copy.merge(partitions(table).getOrDefault(partition, new PartitionData()));
+        return !copy.merge(other.partitions(table).get(partition));
     }
 
     /** Drops the tombstones that the store has declared short-lived. */
@@ -33,13 +43,14 @@ final class Replica {
     }
 
     boolean isUp() {
-        return isUp && !isLost;
+        return isUp && runs;
     }
 
-    void lose() {
-        isLost = true;
+    void setRuns(boolean now) {
+        runs = now;
     }
 
+    /** Makes it unreachable for a short time, without a restart. */
     void stop() {
         isUp = false;
     }
@@ -51,6 +62,10 @@ final class Replica {
     /** Returns the writes that the server has missed. */
     List<Runnable> start() {
         isUp = true;
+        return takeHints();
+    }
+
+    List<Runnable> takeHints() {
         var missed = List.copyOf(hints);
         hints.clear();
         return missed;

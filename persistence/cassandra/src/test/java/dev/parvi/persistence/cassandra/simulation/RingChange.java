@@ -1,33 +1,36 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.testkit.simulation.loop.EventLoop;
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
-/** What a database team does to a repaired ring, while the nodes run or not. */
+/** What a database team does to a ring, while the nodes run or not. */
 enum RingChange {
-    ONE_TO_TWO_REPLICAS(3, 1),
-    ONE_TO_THREE_REPLICAS(3, 1),
-    TWO_TO_THREE_REPLICAS(3, 2),
+    ONE_TO_TWO_REPLICAS(1, 3),
+    ONE_TO_THREE_REPLICAS(1, 3),
+    TWO_TO_THREE_REPLICAS(2, 3),
     THREE_TO_TWO_REPLICAS(3, 3),
-    THREE_TO_FOUR_REPLICAS(4, 3),
-    THREE_TO_SIX_REPLICAS(6, 3),
+    THREE_TO_FOUR_REPLICAS(3, 4),
+    THREE_TO_SIX_REPLICAS(3, 6),
     JOIN(3, 3),
-    DECOMMISSION(4, 3),
+    DECOMMISSION(3, 4),
     REPLACEMENT(3, 3),
     REPLACEMENT_AT_THE_SAME_ADDRESS(3, 3),
-    REMOVENODE(4, 3);
+    REPLACEMENT_WITHOUT_DATA(3, 3),
+    REMOVENODE(3, 4);
 
-    private final int servers;
     private final int replicas;
+    private final int serversMin;
 
-    RingChange(int servers, int replicas) {
-        this.servers = servers;
+    RingChange(int replicas, int serversMin) {
         this.replicas = replicas;
+        this.serversMin = serversMin;
     }
 
     SimulatedRing ringBefore(EventLoop loop) {
-        return new SimulatedRing(loop, servers, replicas);
+        var shapes = Stream.of(RingShape.values())
+                .filter(shape -> shape.racks.length() >= serversMin)
+                .toList();
+        return new SimulatedRing(loop, loop.oneOf(shapes), replicas);
     }
 
     /** Cassandra's own transactions are not atomic across such a change, so no entity may have two writers at its moment. */
@@ -37,16 +40,20 @@ enum RingChange {
 
     /** Begins the change, and returns the time until the replicas are others. */
     long begin(SimulatedRing ring) {
-        var all = ring.servers();
+        var operator = ring.operator();
+        var server = ring.loop().oneOf(ring.servers().all());
         return switch (this) {
-            case ONE_TO_TWO_REPLICAS, THREE_TO_TWO_REPLICAS -> soon(ring, () -> all.alter(2));
+            case ONE_TO_TWO_REPLICAS, THREE_TO_TWO_REPLICAS -> soon(ring, () -> operator.alter(2));
             case ONE_TO_THREE_REPLICAS, TWO_TO_THREE_REPLICAS, THREE_TO_FOUR_REPLICAS, THREE_TO_SIX_REPLICAS ->
-                soon(ring, () -> all.alter(servers));
-            case JOIN -> soon(ring, all::join);
-            case DECOMMISSION -> soon(ring, all::decommission);
-            case REPLACEMENT -> afterLoss(ring, (lost, copy) -> all.replace(lost, copy, false));
-            case REPLACEMENT_AT_THE_SAME_ADDRESS -> afterLoss(ring, (lost, copy) -> all.replace(lost, copy, true));
-            case REMOVENODE -> afterLoss(ring, all::remove);
+                soon(ring, () -> operator.alter(serversMin));
+            case JOIN -> soon(ring, () -> operator.join(true));
+            case DECOMMISSION -> soon(ring, () -> operator.decommission(server));
+            case REPLACEMENT -> afterLoss(ring, server, () -> operator.replace(server, false, true));
+            case REPLACEMENT_AT_THE_SAME_ADDRESS -> afterLoss(ring, server, () -> operator.replace(server, true, true));
+            case REPLACEMENT_WITHOUT_DATA ->
+                afterLoss(
+                        ring, server, () -> operator.replace(server, ring.loop().chance(50), false));
+            case REMOVENODE -> afterLoss(ring, server, () -> operator.remove(server));
         };
     }
 
@@ -56,20 +63,10 @@ enum RingChange {
         return millis;
     }
 
-    /** The successor is a copy of one survivor, and gets none of the lost server's hints. */
-    private static long afterLoss(SimulatedRing ring, BiConsumer<Replica, Replica> succeed) {
-        var loop = ring.loop();
-        var survivors = new ArrayList<>(ring.servers().replicas());
-        var lost = survivors.remove(loop.below(survivors.size()));
-        loop.trace(() -> "server " + ring.servers().replicas().indexOf(lost) + " is lost");
-        lost.lose();
-        var millis = RingServers.RING_DELAY_MILLIS + 1 + loop.below(5_000);
-        loop.after(millis, () -> {
-            ring.finishTransactions(survivors);
-            var copy = new Replica();
-            loop.oneOf(survivors).streamTo(copy);
-            succeed.accept(lost, copy);
-        });
+    private static long afterLoss(SimulatedRing ring, RingServer lost, Runnable change) {
+        lost.stop(ring.loop().chance(50));
+        var millis = RingOperator.RING_DELAY_MILLIS + 1 + ring.loop().below(5_000);
+        ring.loop().after(millis, change);
         return millis;
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.testkit.simulation.loop.EventLoop;
+import java.util.Collection;
 
 /** A process that uses the ring. By default, it never pauses or crashes, and its clock is right. */
 public class RingClient {
@@ -27,6 +28,9 @@ public class RingClient {
 
     /** Called when an append will arrive many seconds late, so that the process can fail meanwhile. */
     public void onStalled() {}
+
+    /** Called for each statement, with the sectors of the ring that it needs. */
+    void onStatement(Collection<Integer> sectors, boolean reads) {}
 
     /** Called when the feed reads a history, so that another process can change it meanwhile. */
     public void onFeedRead(String entity) {}

@@ -55,7 +55,8 @@ final class RingCostsTest {
         ring.countsByPartition().forEach((partition, statements) -> {
             if (!partition.table().equals("meta")) return;
             // Each node reads the record of the ring every five seconds.
-            if (partition.key().parts().contains("ring")) assertThat(statements).isLessThanOrEqualTo((nodes + 1) * 14L);
+            if (partition.key().parts().get(0).startsWith("ring"))
+                assertThat(statements).isLessThanOrEqualTo((nodes + 1) * 14L);
             else assertThat(statements).isEqualTo(epochs);
         });
     }

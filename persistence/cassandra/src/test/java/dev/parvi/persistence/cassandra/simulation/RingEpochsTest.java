@@ -1,9 +1,11 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import static dev.parvi.persistence.StoreClient.appendOf;
+import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.FeedConformance;
 import dev.parvi.persistence.FeedReader;
 import dev.parvi.persistence.StoreClient;
@@ -37,6 +39,34 @@ final class RingEpochsTest {
         other.awaitFeed().join();
         reader.readToEnd(FeedConformance.FEED_TIMEOUT);
         assertThat(reader.revisions("a/1")).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void restored_events_get_their_missing_announcements_back() {
+        var restored = new BlockingRing(2);
+        var store = restored.open();
+        var start = get(store.feedEnd());
+        for (var head = 0; head < 5; head++) {
+            // The snapshot of the announcements is older than that of the events.
+            if (head == 1) restored.ring.drop(write -> write.kind().table.name().equals("feed_mark"));
+            new StoreClient(store).append("a/1", head, "w", "event");
+            restored.loop.sleep(40_000);
+        }
+        store.close();
+        restored.ring.drop(write -> false);
+        var promoted = restored.open();
+
+        assertThat(promoted.completeRestoredFeed("")).isCompletedWithValue("");
+
+        get(promoted.awaitFeed());
+        var revisions = new ArrayList<Long>();
+        for (var page = get(promoted.feed(Slices.ALL, "", start, 100));
+                ;
+                page = get(promoted.feed(Slices.ALL, "", page.next(), 100))) {
+            page.events().forEach(event -> revisions.add(event.revision()));
+            if (page.isLast()) break;
+        }
+        assertThat(revisions).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
 
     @Test

@@ -3,18 +3,17 @@ package dev.parvi.persistence.cassandra.simulation;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.internal.core.cql.DefaultRow;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
-import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -28,6 +27,7 @@ final class RingRead {
     private final StatementKind kind;
     private final int limit;
     private final Map<Replica, Map<RowKey, PartitionData>> answers = new LinkedHashMap<>();
+    private final Map<Replica, Set<RowKey>> asked = new HashMap<>();
     private final List<Repair> repairs = new ArrayList<>();
     private final List<Row> rows = new ArrayList<>();
 
@@ -55,21 +55,21 @@ final class RingRead {
         return request;
     }
 
-    /** Takes what the replica has now. */
-    void ask(Replica replica) {
+    /** Takes what the replica has now of these partitions. */
+    void ask(Replica replica, Collection<RowKey> partitions) {
         var stored = replica.partitions(kind.table.name());
-        var answer = new HashMap<RowKey, PartitionData>();
-        for (var key : kind.afterToken == null ? request.partitions() : stored.keySet()) {
+        var answer = answers.computeIfAbsent(replica, first -> new HashMap<>());
+        asked.computeIfAbsent(replica, first -> new HashSet<>()).addAll(partitions);
+        for (var key : partitions) {
             var partition = stored.get(key);
             if (partition == null) continue;
             var slice = new PartitionData();
+            answer.put(key, slice);
             slice.addStatics(partition.statics());
             for (var range : request.ranges()) slice.merge(partition.slice(range));
             // The store states a time of its own only to make the replicas drop their tombstones.
             if (request.statement().getNowInSeconds() != Statement.NO_NOW_IN_SECONDS) slice.compact();
-            answer.put(key, slice);
         }
-        answers.put(replica, answer);
     }
 
     /** Computes the rows. Returns the repairs, which cover only the selected columns, and no rows after the page. */
@@ -83,8 +83,9 @@ final class RingRead {
             for (var answer : answers.values()) if (answer.containsKey(key)) merged.merge(answer.get(key));
             merged.retain(addRows(key, merged, room), selected::get);
             answers.forEach((replica, answer) -> {
-                if (answer.computeIfAbsent(key, missing -> new PartitionData()).merge(merged))
-                    repairs.add(new Repair(replica, key, merged));
+                if (asked.get(replica).contains(key)
+                        && answer.computeIfAbsent(key, missing -> new PartitionData())
+                                .merge(merged)) repairs.add(new Repair(replica, key, merged));
             });
         }
         return repairs;
@@ -110,8 +111,8 @@ final class RingRead {
         answers.values().forEach(answer -> found.addAll(answer.keySet()));
         if (kind.afterToken == null) return found;
         var byToken = new TreeMap<Long, RowKey>();
-        found.forEach(key -> byToken.put(token(key), key));
-        return byToken.tailMap(kind.afterToken.in(request.statement()).getLong(0), false)
+        found.forEach(key -> byToken.put(kind.table.token(key), key));
+        return byToken.subMap(request.afterToken(), false, request.lastToken(), true)
                 .values();
     }
 
@@ -129,7 +130,7 @@ final class RingRead {
             var value = cells.value(column.index());
             values.add(
                     switch (selector.function()) {
-                        case "token" -> bigint(token(partition));
+                        case "token" -> bigint(kind.table.token(partition));
                         case "WRITETIME" ->
                             value == null
                                     ? null
@@ -145,12 +146,6 @@ final class RingRead {
         if (index >= 0) return column.fromKey(partition.parts().get(index));
         index = kind.table.clustering().indexOf(column);
         return index < 0 ? null : column.fromKey(key.parts().get(index));
-    }
-
-    private long token(RowKey partition) {
-        var parts = kind.table.partitionKey().stream().map(column -> keyPart(column, partition, RowKey.EMPTY));
-        return ((Murmur3Token) new Murmur3TokenFactory().hash(RoutingKey.compose(parts.toArray(ByteBuffer[]::new))))
-                .getValue();
     }
 
     private static ByteBuffer bigint(long value) {

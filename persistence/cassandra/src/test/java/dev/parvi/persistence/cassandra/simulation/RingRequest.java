@@ -36,6 +36,14 @@ record RingRequest(StatementKind kind, BoundStatement statement, List<RowKey> pa
         return new RingRequest(kind, statement, keys(kind.where.subList(0, keyParts), statement), ranges);
     }
 
+    long afterToken() {
+        return kind.afterToken.in(statement).getLong(0);
+    }
+
+    long lastToken() {
+        return kind.lastToken.in(statement).getLong(0);
+    }
+
     private static List<RowKey> keys(List<StatementKind.Relation> relations, BoundStatement statement) {
         var keys = List.of(RowKey.EMPTY);
         for (var relation : relations) {

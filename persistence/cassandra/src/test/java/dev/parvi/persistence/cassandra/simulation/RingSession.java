@@ -21,10 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The driver of one process. A request that has timed out may have been executed, may be executed later, or never. */
@@ -32,12 +33,7 @@ final class RingSession {
     private static final ColumnDefinitions APPLIED =
             DefaultColumnDefinitions.valueOf(List.of(StatementKind.definition("[applied]", Table.type("boolean"))));
     private static final DriverException TIMEOUT = new DriverTimeoutException("the simulated ring did not answer");
-    private static final DriverException UNAVAILABLE = new NoNodeAvailableException();
-
-    /** Stands for any server. */
-    static final Node COORDINATOR = stub(Node.class, Map.of("hashCode", 0));
-
-    private static final DriverException NOT_ALL = new UnavailableException(COORDINATOR, ConsistencyLevel.ALL, 3, 2);
+    private static final DriverException NO_SERVER = new NoNodeAvailableException();
 
     private final SimulatedRing ring;
     private final RingFaults faults;
@@ -75,24 +71,52 @@ final class RingSession {
                 && level != ConsistencyLevel.LOCAL_SERIAL
                 && level != ConsistencyLevel.ALL) loop.fail("the simulated ring has no consistency level " + level);
         var batch = RingRequest.allOf(statement);
-        if (level == ConsistencyLevel.ALL && ring.all().isEmpty())
-            return ask(() -> NOT_ALL).thenCompose(CompletableFuture::failedFuture);
+        var kind = batch.get(0).kind();
+        var sectors = ring.bySector(batch.get(0)).keySet();
+        client.onStatement(sectors, kind.verb.equals("SELECT") || !kind.conditions.isEmpty());
+        var coordinator = ring.servers().coordinator(statement.getNode());
+        var refusal = coordinator == null ? NO_SERVER : unavailable(coordinator, sectors, level);
+        // A coordinator may not have noticed yet that a quorum is missing.
+        if (refusal != null && (coordinator == null || level == ConsistencyLevel.ALL || loop.chance(80)))
+            return refuse(refusal);
+        if (!kind.verb.equals("SELECT")) return write(batch, Boolean.TRUE.equals(statement.isIdempotent()));
         var page = statement.getPagingState();
-        if (page != null) return read(paged.get(page.getInt(0)).next(batch.get(0)));
-        return batch.get(0).kind().verb.equals("SELECT")
-                ? read(new RingRead(batch.get(0)))
-                : write(batch, Boolean.TRUE.equals(statement.isIdempotent()));
+        return read(
+                page == null
+                        ? new RingRead(batch.get(0))
+                        : paged.get(page.getInt(0)).next(batch.get(0)),
+                coordinator);
     }
 
-    private CompletableFuture<AsyncResultSet> read(RingRead read) {
+    private @Nullable DriverException unavailable(
+            RingServer coordinator, Set<Integer> sectors, ConsistencyLevel level) {
+        var required = level == ConsistencyLevel.ALL
+                ? ring.servers().factor()
+                : ring.servers().quorum();
+        for (var sector : sectors) {
+            var alive = 0;
+            for (var server : ring.servers().replicas(sector)) if (server.isAliveFor(coordinator)) alive++;
+            if (alive < required) return new UnavailableException(coordinator.node, level, required, alive);
+        }
+        return null;
+    }
+
+    private <T> CompletableFuture<T> refuse(DriverException refusal) {
+        var answer = new CompletableFuture<T>();
+        client.after(1 + faults.delay(), () -> answer.completeExceptionally(client.isCutOff() ? TIMEOUT : refusal));
+        return answer;
+    }
+
+    private CompletableFuture<AsyncResultSet> read(RingRead read, RingServer coordinator) {
         if (read.request().kind().text.endsWith("number >= ? LIMIT ?"))
             client.onFeedRead(read.request().statement().getString(0));
+        var columns = read.request().kind().prepared.getResultSetDefinitions();
         return send(
                 faults.delay(),
                 answer -> ring.read(
                         read,
-                        () -> answer.accept(new Result(
-                                read.request().kind().prepared.getResultSetDefinitions(), read.rows(), true, read))));
+                        coordinator,
+                        () -> answer.accept(new Result(columns, read.rows(), true, read, coordinator))));
     }
 
     private CompletableFuture<AsyncResultSet> write(List<RingRequest> batch, boolean isIdempotent) {
@@ -105,13 +129,14 @@ final class RingSession {
         if (isIdempotent && faults.loses()) loop.after(faults.longDelay(), () -> ring.write(batch, time, unused -> {}));
         return send(stalls ? faults.stall() : faults.delay(), answer -> {
             loop.trace(() -> "  from " + client + ": " + batch.get(0));
-            ring.write(batch, time, isApplied -> answer.accept(new Result(APPLIED, List.of(), isApplied, null)));
+            ring.write(batch, time, isApplied -> answer.accept(new Result(APPLIED, List.of(), isApplied, null, null)));
         });
     }
 
-    /** Reads what a single server knows. */
-    <T> CompletableFuture<T> ask(Supplier<T> question) {
-        return send(faults.delay(), answer -> answer.accept(question.get()));
+    /** Reads what this server knows, or any one. */
+    <T> CompletableFuture<T> ask(@Nullable Node server, Function<RingServer, T> question) {
+        var asked = ring.servers().coordinator(server);
+        return asked == null ? refuse(NO_SERVER) : send(faults.delay(), answer -> answer.accept(question.apply(asked)));
     }
 
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
@@ -123,10 +148,7 @@ final class RingSession {
 
     private <T> CompletableFuture<T> send(long delay, Consumer<Consumer<T>> execution) {
         var answer = new CompletableFuture<T>();
-        if (ring.quorum().isEmpty() && loop.chance(80)) {
-            client.after(1, () -> answer.completeExceptionally(UNAVAILABLE));
-            return answer;
-        }
+
         client.after(timeout.toMillis(), () -> answer.completeExceptionally(TIMEOUT));
         if (!isLost())
             loop.after(
@@ -148,8 +170,15 @@ final class RingSession {
         private final ListIterator<Row> rows;
         private final boolean isApplied;
         private final @Nullable RingRead read;
+        private final @Nullable RingServer coordinator;
 
-        Result(ColumnDefinitions columns, List<Row> rows, boolean isApplied, @Nullable RingRead read) {
+        Result(
+                ColumnDefinitions columns,
+                List<Row> rows,
+                boolean isApplied,
+                @Nullable RingRead read,
+                @Nullable RingServer coordinator) {
+            this.coordinator = coordinator;
             this.columns = columns;
             this.size = rows.size();
             this.rows = rows.listIterator();
@@ -170,7 +199,7 @@ final class RingSession {
                     ExecutionInfo.class,
                     Map.of(
                             "getCoordinator",
-                            COORDINATOR,
+                            coordinator.node,
                             "getRequest",
                             read.request().statement(),
                             "getPagingState",

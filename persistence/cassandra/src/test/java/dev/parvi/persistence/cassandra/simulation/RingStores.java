@@ -59,7 +59,7 @@ public final class RingStores {
         var session = new RingSession(ring, client, settings.requestTimeout());
         var host = new Host(ring, client);
         var watch = new RingWatch(
-                new SimulatedSource(ring.servers(), session),
+                new SimulatedSource(ring, session),
                 new RingRecords(session.asDriver(), "parvi", settings.scope()),
                 host);
         return InterceptedStore.on(faults.apply(session.asDriver()), common, settings, host, watch);

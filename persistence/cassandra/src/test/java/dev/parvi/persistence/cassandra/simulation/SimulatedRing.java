@@ -7,11 +7,14 @@ import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -21,6 +24,12 @@ public final class SimulatedRing {
     private final EventLoop loop;
     private final RingFaults faults;
     private final RingServers servers;
+    private final SimulatedTables systemTables;
+    private final RingOperator operator;
+    private final Map<Partition, Integer> sectors = new HashMap<>();
+    /** The replica that also gets the late writes to one that has given up a sector. */
+    private final Map<Handover, Replica> successors = new HashMap<>();
+
     private final Map<Partition, Paxos> transactions = new LinkedHashMap<>();
     private final Map<String, Long> countsByKind = new HashMap<>();
     private final Map<Partition, Long> countsByPartition = new HashMap<>();
@@ -30,20 +39,24 @@ public final class SimulatedRing {
 
     record Partition(String table, RowKey key) {}
 
+    private record Handover(int sector, Replica from) {}
+
     public SimulatedRing(EventLoop loop) {
-        this(loop, 3, 3);
+        this(loop, RingShape.THREE, 3);
     }
 
-    SimulatedRing(EventLoop loop, int serverCount, int replicas) {
-        this.servers = new RingServers(loop, serverCount, replicas);
+    SimulatedRing(EventLoop loop, RingShape shape, int replicas) {
         this.loop = loop;
+        this.servers = new RingServers(loop, shape, replicas);
+        this.systemTables = new SimulatedTables(servers, loop);
+        this.operator = new RingOperator(this);
         this.faults = new RingFaults(loop);
         migrate(request("INSERT INTO parvi.feed_epoch(feed, current, first) VALUES (0, 1, 1)"));
         migrate(request("INSERT INTO parvi.meta(name, value) VALUES (?, ?)", "ring", "new"));
     }
 
     private void migrate(RingRequest write) {
-        for (var replica : servers.replicas())
+        for (var replica : replicas(sectorOf(write)))
             replica.apply(
                     write.kind().table.name(), write.partitions().get(0), RingRequest.mutationOf(List.of(write), 1));
     }
@@ -52,9 +65,57 @@ public final class SimulatedRing {
         return servers;
     }
 
+    SimulatedTables systemTables() {
+        return systemTables;
+    }
+
+    RingOperator operator() {
+        return operator;
+    }
+
+    int sectorOf(String table, RowKey partition) {
+        return sectors.computeIfAbsent(
+                new Partition(table, partition),
+                first -> RingServers.sectorOf(Table.named(table).token(partition)));
+    }
+
+    private int sectorOf(RingRequest request) {
+        return sectorOf(request.kind().table.name(), request.partitions().get(0));
+    }
+
+    BiPredicate<String, RowKey> isIn(int sector) {
+        return (table, partition) -> sectorOf(table, partition) == sector;
+    }
+
+    /** Returns the partitions of a request by their sectors. A scan has each sector that it covers, with the partitions that any server has. */
+    Map<Integer, Set<RowKey>> bySector(RingRequest request) {
+        var table = request.kind().table.name();
+        var found = new TreeMap<Integer, Set<RowKey>>();
+        if (request.kind().afterToken == null)
+            for (var key : request.partitions())
+                found.computeIfAbsent(sectorOf(table, key), first -> new HashSet<>())
+                        .add(key);
+        else if (request.afterToken() < request.lastToken()) {
+            for (var n = RingServers.sectorOf(request.afterToken() + 1);
+                    n <= RingServers.sectorOf(request.lastToken());
+                    n++) found.put(n, new HashSet<>());
+            for (var server : servers.all())
+                for (var key : server.data.partitions(table).keySet())
+                    if (found.containsKey(sectorOf(table, key)))
+                        found.get(sectorOf(table, key)).add(key);
+        }
+        return found;
+    }
+
     /** Cassandra does so before a server takes the place of another. */
-    void finishTransactions(List<Replica> survivors) {
-        transactions.values().forEach(paxos -> paxos.finish(survivors));
+    void finishTransactions(int sector, List<Replica> survivors) {
+        transactions.values().forEach(paxos -> paxos.finish(sector, survivors));
+    }
+
+    void handOver(int sector, Replica from, Replica to) {
+        successors.remove(new Handover(sector, to));
+        successors.put(new Handover(sector, from), to);
+        transactions.values().forEach(paxos -> paxos.handOver(sector, from, to));
     }
 
     public RingFaults faults() {
@@ -95,18 +156,20 @@ public final class SimulatedRing {
 
     /** Stops a server for a while, runs a repair, or drops the tombstones that the store has declared short-lived. */
     public void disturb() {
-        var replicas = servers.replicas();
-        var replica = loop.oneOf(replicas);
+        var server = loop.oneOf(servers.all());
+        var replica = server.data;
         switch (loop.below(4)) {
             case 0 -> {
-                loop.trace(() -> "a repair runs");
-                for (var other : replicas)
-                    if (other != replica && other.isUp() && replica.isUp()) other.streamTo(replica);
+                loop.trace(() -> "a repair streams to " + server + ", and breaks off");
+                for (var sector = 0; sector < RingServers.SECTORS; sector++)
+                    if (replica.isUp() && replicas(sector).contains(replica))
+                        for (var other : replicas(sector))
+                            if (other != replica && other.isUp()) other.streamTo(replica, isIn(sector));
             }
             case 1 -> replica.compact();
             default -> {
                 var millis = faults.stall();
-                loop.trace(() -> "server " + replicas.indexOf(replica) + " stops for " + millis + " ms");
+                loop.trace(() -> server + " stops for " + millis + " ms");
                 replica.stop();
                 var hintsExpire = loop.chance(50);
                 loop.after(millis, () -> {
@@ -116,24 +179,13 @@ public final class SimulatedRing {
         }
     }
 
+    private List<Replica> replicas(int sector) {
+        return servers.replicas(sector).stream().map(server -> server.data).toList();
+    }
+
     /** Returns any quorum, or no replica if too few are up. */
-    List<Replica> quorum() {
-        return any(quorumSize());
-    }
-
-    List<Replica> all() {
-        return any(servers.replicas().size());
-    }
-
-    private int quorumSize() {
-        return servers.replicas().size() / 2 + 1;
-    }
-
-    private List<Replica> any(int count) {
-        var up = new ArrayList<>(servers.replicas());
-        up.removeIf(replica -> !replica.isUp());
-        while (up.size() > count) up.remove(loop.below(up.size()));
-        return up.size() == count ? up : List.of();
+    List<Replica> quorum(int sector) {
+        return servers.any(servers.quorum(), sector, null);
     }
 
     /** @param onDone gets whether the condition held, if there is one */
@@ -154,21 +206,21 @@ public final class SimulatedRing {
     void land(List<RingRequest> batch, List<Replica> replicas) {
         var first = batch.get(0);
         var mutation = RingRequest.mutationOf(batch, loop.millis() * 1_000);
-        if (!first.kind().conditions.isEmpty()) paxos(first).decide(mutation, servers.replicas());
+        if (!first.kind().conditions.isEmpty()) paxos(first).decide(mutation, replicas(sectorOf(first)));
         for (var replica : replicas)
             replica.apply(first.kind().table.name(), first.partitions().get(0), mutation);
     }
 
     /** A write reaches each replica at any time, or never. */
     void replicate(String table, RowKey partition, PartitionData mutation, Runnable onQuorum) {
-        var replicas = servers.replicas();
-        var onStored = afterCalls(quorumSize(), () -> {
+        var replicas = replicas(sectorOf(table, partition));
+        var onStored = afterCalls(servers.quorum(), () -> {
             onQuorum.run();
             if (table.equals("feed_epoch")) onEpoch.run();
         });
         var missing = table.equals("event") && faults.hitsAppend() && loop.chance(50)
                 ? 2
-                : faults.missesReplica(table) ? replicas.size() - quorumSize() : 0;
+                : faults.missesReplica(table) ? replicas.size() - servers.quorum() : 0;
         var start = loop.below(replicas.size());
         for (var n = 0; n < replicas.size(); n++) {
             var replica = replicas.get((start + n) % replicas.size());
@@ -182,28 +234,36 @@ public final class SimulatedRing {
     private void deliver(Replica replica, String table, RowKey partition, PartitionData mutation, Runnable onStored) {
         if (replica.isUp()) {
             writtenAt = loop.now();
-            replica.apply(table, partition, mutation);
+            var sector = sectorOf(table, partition);
+            for (var to = replica; to != null; to = successors.get(new Handover(sector, to)))
+                to.apply(table, partition, mutation);
             onStored.run();
         } else replica.addHint(() -> deliver(replica, table, partition, mutation, () -> {}));
     }
 
     /** The replicas of a plain read answer at different times, and the result waits until they are repaired. */
-    void read(RingRead read, Runnable onDone) {
+    void read(RingRead read, RingServer coordinator, Runnable onDone) {
         var request = read.request();
         count(request);
         var level = request.statement().getConsistencyLevel();
-        var isSerial = level.isSerial();
-        var quorum = isSerial ? paxos(request).prepare() : level == ConsistencyLevel.ALL ? all() : quorum();
-        if (quorum.isEmpty()) return;
-        read.ask(quorum.get(0));
-        if (isSerial) {
-            quorum.stream().skip(1).forEach(read::ask);
+        if (level.isSerial()) {
+            var quorum = paxos(request).prepare();
+            if (quorum.isEmpty()) return;
+            quorum.forEach(replica -> read.ask(replica, request.partitions()));
             read.resolve();
             onDone.run();
             return;
         }
+        var laterAnswers = new ArrayList<Runnable>();
+        for (var part : bySector(request).entrySet()) {
+            var asked = servers.any(
+                    level == ConsistencyLevel.ALL ? servers.factor() : servers.quorum(), part.getKey(), coordinator);
+            if (asked.isEmpty()) return;
+            read.ask(asked.get(0), part.getValue());
+            asked.stream().skip(1).forEach(replica -> laterAnswers.add(() -> read.ask(replica, part.getValue())));
+        }
         loop.after(faults.delay(), () -> {
-            quorum.stream().skip(1).forEach(read::ask);
+            laterAnswers.forEach(Runnable::run);
             var repairs = read.resolve();
             var onRepaired = afterCalls(repairs.size(), onDone);
             for (var repair : repairs)
@@ -221,7 +281,8 @@ public final class SimulatedRing {
     /** Reads what all replicas have together, at once and without a repair. */
     public List<Row> peek(String query, Object... values) {
         var read = new RingRead(request(query, values));
-        servers.replicas().forEach(read::ask);
+        bySector(read.request())
+                .forEach((sector, keys) -> replicas(sector).forEach(replica -> read.ask(replica, keys)));
         read.resolve();
         return read.rows();
     }

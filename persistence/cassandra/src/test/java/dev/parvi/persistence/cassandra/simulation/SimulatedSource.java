@@ -3,38 +3,39 @@ package dev.parvi.persistence.cassandra.simulation;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.persistence.cassandra.ring.RingSource;
+import dev.parvi.persistence.cassandra.ring.TokenMap;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
-/** The system tables as one process reads them. All servers learn of a change at the same moment. */
-record SimulatedSource(RingServers servers, RingSession session) implements RingSource {
+/** The system tables as one process reads them. */
+record SimulatedSource(SimulatedRing ring, RingSession session) implements RingSource {
     @Override
-    public CompletableFuture<List<Identity>> identities(Predicate<UUID> isAsked) {
-        return session.ask(() -> servers.identities().stream()
-                        .filter(server -> isAsked.test(server.hostId()))
-                        .toList())
-                .exceptionally(lost -> List.of());
+    public CompletableFuture<List<Identity>> identities() {
+        return session.ask(null, any -> ring.systemTables().identities()).exceptionally(lost -> List.of());
     }
 
     @Override
     public CompletableFuture<View> view(Node server) {
-        return session.ask(servers::view);
+        return session.ask(server, ring.systemTables()::view);
+    }
+
+    @Override
+    public CompletableFuture<View> shortView(Node server) {
+        return view(server);
     }
 
     @Override
     public CompletableFuture<String> replication(Node server) {
-        return view(server).thenApply(view -> view.topology().replication());
+        return view(server).thenApply(view -> view.layout().topology().replication());
     }
 
     @Override
     public CompletableFuture<Boolean> hasBootstrapped(Node server) {
-        return session.ask(servers::hasBootstrapped);
+        return session.ask(server, asked -> asked.hasBootstrapped).exceptionally(lost -> false);
     }
 
     @Override
-    public CompletableFuture<Boolean> isRepairedSince(long millis) {
-        return session.ask(() -> servers.isRepairedSince(millis));
+    public CompletableFuture<TokenMap<Repaired>> repairsSince(long millis) {
+        return session.ask(null, any -> ring.operator().repairs());
     }
 }

@@ -14,11 +14,13 @@ import com.datastax.oss.protocol.internal.response.result.RawType;
 import dev.parvi.persistence.cassandra.simulation.Table.Column;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A prepared statement. It knows only the forms that the store writes, and refuses any other text. */
@@ -51,6 +53,9 @@ final class StatementKind {
     Operand afterToken;
 
     @Nullable
+    Operand lastToken;
+
+    @Nullable
     Operand partitionLimit;
 
     @Nullable
@@ -60,6 +65,7 @@ final class StatementKind {
     boolean isReversed;
 
     private final List<ColumnDefinition> variables = new ArrayList<>();
+    private final Map<Operand, Integer> markers = new HashMap<>();
     private final List<ColumnDefinition> results = new ArrayList<>();
 
     /** A bind marker or a constant. */
@@ -106,7 +112,7 @@ final class StatementKind {
                 ByteBuffer.allocate(0),
                 text,
                 DefaultColumnDefinitions.valueOf(variables),
-                List.of(),
+                routingMarkers(),
                 null,
                 DefaultColumnDefinitions.valueOf(results),
                 null,
@@ -128,6 +134,16 @@ final class StatementKind {
                 ProtocolVersion.DEFAULT);
     }
 
+    /** The driver finds the partition only if each column of its key equals a bind marker. */
+    private List<Integer> routingMarkers() {
+        var found = table.partitionKey().stream()
+                .flatMap(column ->
+                        where.stream().filter(each -> each.column().equals(column) && each.operator.equals("=")))
+                .flatMap(each -> Stream.ofNullable(markers.get(each.operands.get(0))))
+                .toList();
+        return found.size() == table.partitionKey().size() ? found : List.of();
+    }
+
     private void readSelect(Matcher parts) {
         isDistinct = parts.group("distinct") != null;
         isReversed = parts.group("reversed") != null;
@@ -140,8 +156,10 @@ final class StatementKind {
                             ? definition(column.name(), column.type())
                             : definition(selector.group(3), Table.type("bigint")));
         }
-        if (parts.group("where").equals("token(entity, bucket) > ?")) afterToken = optional("?", "bigint");
-        else read(parts.group("where"), " AND ", where);
+        if (parts.group("where").equals("token(entity, bucket) > ? AND token(entity, bucket) <= ?")) {
+            afterToken = optional("?", "bigint");
+            lastToken = optional("?", "bigint");
+        } else read(parts.group("where"), " AND ", where);
         partitionLimit = optional(parts.group("each"), "int");
         limit = optional(parts.group("limit"), "int");
     }
@@ -195,7 +213,9 @@ final class StatementKind {
         if (value.equals("?")) {
             var index = variables.size();
             variables.add(definition);
-            return statement -> statement.getBytesUnsafe(index);
+            Operand marker = statement -> statement.getBytesUnsafe(index);
+            markers.put(marker, index);
+            return marker;
         }
         var codec = CodecRegistry.DEFAULT.codecFor(definition.getType());
         var constant = codec.encode(codec.parse(value), ProtocolVersion.DEFAULT);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed of the stores alone. Nodes append, load, read and delete at random, in most seeds under faults. Then the feed must come to rest with all
+ * One seed of the stores alone. Nodes append, load, read and delete at random, in most seeds under faults. In some seeds, servers are maintained and repaired, and the {@link AvailabilityJudge} checks each state. Then the feed must come to rest with all
  * that was shown, although no entity is touched again. At last, a release restarts the nodes, adds a reader and loads each entity.
  */
 final class StoreRun {
@@ -39,6 +39,8 @@ final class StoreRun {
     private final List<Call> calls = new ArrayList<>();
     private boolean isFaulty;
     private boolean isPolling = true;
+    private boolean isJudging;
+    private int pollMillis = 600;
     private int started;
 
     private record Call(StoreUser node, CompletableFuture<?> result) {}
@@ -47,7 +49,11 @@ final class StoreRun {
         this.change = change;
         this.loop = loop;
         this.flaw = flaw;
-        ring = change == null ? flaw.ring(loop) : flaw.applyTo(change.ringBefore(loop));
+        ring = flaw.applyTo(
+                change == null
+                        ? new SimulatedRing(loop, loop.oneOf(List.of(RingShape.values())), 3)
+                        : change.ringBefore(loop));
+        if (loop.chance(30)) ring.systemTables().hideStops();
         stores = RingStores.withPartitionsOf(loop.oneOf(1, 3, 1_000));
         ledger = new Ledger(loop);
         hasFaults = loop.chance(85);
@@ -86,12 +92,66 @@ final class StoreRun {
         poll();
         isFaulty = hasFaults;
         work(4 + loop.below(24));
+        if (change != null) changeRing(change);
+        if (change != null) work(4 + loop.below(12));
+        if (!hasFaults || !loop.chance(change == null ? 20 : 60)) return;
+        // Minutes pass from here on.
+        pollMillis = 6_000;
+        var maintenance = new Maintenance(ring, () -> work(loop.below(6)), this::judgeAvailability);
+        settle();
+        maintenance.any();
         if (change == null) return;
-        changeRing(change);
-        work(4 + loop.below(12));
-        if (loop.chance(70) || !ring.servers().repair()) return;
-        loop.sleep(loop.below(25_000));
-        work(loop.below(8));
+        if (loop.chance(30)) changeOrderly();
+        repairInPart();
+        maintenance.any();
+    }
+
+    /** Lets all servers start, and the nodes notice all changes and repairs. */
+    private void settle() {
+        endFaults();
+        loop.sleep(25_000);
+        isFaulty = hasFaults;
+    }
+
+    /** Cassandra passes incomplete data on to the next replica. */
+    private void changeOrderly() {
+        settle();
+        endFaults();
+        ring.operator().unrepaired.setWitnessed(true);
+        loop.sleep(orderlyChange().begin(ring));
+        settle();
+    }
+
+    private RingChange orderlyChange() {
+        return ring.servers().all().size() > Math.max(3, ring.servers().factor()) && loop.chance(50)
+                ? RingChange.DECOMMISSION
+                : RingChange.JOIN;
+    }
+
+    private void repairInPart() {
+        var percent = loop.oneOf(0, 50, 90, 100);
+        var isFull = loop.chance(50);
+        for (var sector = 0; sector < RingServers.SECTORS; sector++)
+            if (loop.chance(percent)) ring.operator().repair(sector, isFull);
+        settle();
+    }
+
+    private void judgeAvailability() {
+        isJudging = true;
+        endFaults();
+        // Lost requests time out.
+        loop.sleep(4_000);
+        List.copyOf(calls).forEach(this::awaitEnd);
+        if (loop.chance(30)) crash(nodes.get(0));
+        var node = nodes.get(0);
+        new AvailabilityJudge(ring)
+                .judge(
+                        node,
+                        loop.oneOf(entities),
+                        isIndexed,
+                        request -> await(call(node, request).result.handle((result, thrown) -> thrown)));
+        isJudging = false;
+        isFaulty = hasFaults;
     }
 
     private void changeRing(RingChange change) {
@@ -103,9 +163,15 @@ final class StoreRun {
                 awaitEnd(call(writer, () -> writer.load(entity).thenCompose(head -> writer.append(entity, isIndexed))));
         }
         if (change.addsSeveralReplicas()) awaitSingleWriters();
+        ring.operator().unrepaired.setWitnessed(false);
         var millis = change.begin(ring);
         var areStopped = hasFaults && loop.chance(50);
         if (areStopped) nodes.forEach(node -> node.pause(millis));
+        if (hasFaults && !change.addsSeveralReplicas() && loop.chance(15))
+            loop.after(millis + 1 + loop.below(3_000), () -> {
+                ring.operator().unrepaired.beforeHastyChange();
+                var unused = orderlyChange().begin(ring);
+            });
         loop.sleep(hasFaults && change.addsSeveralReplicas() ? millis : millis - loop.below(100));
         if (areStopped && loop.chance(50)) List.copyOf(nodes).forEach(this::crash);
         isFaulty = hasFaults;
@@ -247,13 +313,13 @@ final class StoreRun {
 
     private void poll() {
         if (!isPolling) return;
-        for (var reader : readers) {
+        for (var reader : isJudging ? List.<CheckingReader>of() : readers) {
             var last = reads.get(reader);
             var node = loop.oneOf(nodes);
             if (last == null || last.result.isDone() || !last.node.isRunning())
                 reads.put(reader, call(node, () -> reader.readToEnd(node.store())));
         }
-        loop.after(100 + loop.below(600), this::poll);
+        loop.after(100 + loop.below(pollMillis), this::poll);
     }
 
     private Call call(StoreUser node, Supplier<CompletableFuture<?>> request) {

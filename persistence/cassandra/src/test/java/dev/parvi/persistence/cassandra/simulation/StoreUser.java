@@ -7,12 +7,14 @@ import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A node that uses its store as entities and readers do, and reports all results to the ledger. */
@@ -25,6 +27,7 @@ final class StoreUser extends RingClient {
     private final Consumer<StoreUser> onStalled;
     private final Map<String, Long> loaded = new HashMap<>();
     private Consumer<String> onFeedRead = entity -> {};
+    private BiConsumer<Collection<Integer>, Boolean> onStatement = (sectors, reads) -> {};
     private long pausedUntil;
     private long cutUntil;
     private long clockError;
@@ -141,6 +144,15 @@ final class StoreUser extends RingClient {
     @Override
     public void onFeedRead(String entity) {
         onFeedRead.accept(entity);
+    }
+
+    void whenSending(BiConsumer<Collection<Integer>, Boolean> listener) {
+        onStatement = listener;
+    }
+
+    @Override
+    void onStatement(Collection<Integer> sectors, boolean reads) {
+        onStatement.accept(sectors, reads);
     }
 
     void end() {

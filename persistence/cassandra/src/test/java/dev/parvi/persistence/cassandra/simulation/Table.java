@@ -1,5 +1,8 @@
 package dev.parvi.persistence.cassandra.simulation;
 
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
+import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.RawType;
 import dev.parvi.persistence.cassandra.schema.CassandraSchema;
@@ -24,6 +27,13 @@ record Table(
 
     static Table named(String name) {
         return Objects.requireNonNull(ALL.get(name), name);
+    }
+
+    long token(RowKey partition) {
+        var parts = IntStream.range(0, partitionKey.size())
+                .mapToObj(n -> partitionKey.get(n).fromKey(partition.parts().get(n)));
+        return ((Murmur3Token) new Murmur3TokenFactory().hash(RoutingKey.compose(parts.toArray(ByteBuffer[]::new))))
+                .getValue();
     }
 
     Column column(String wanted) {

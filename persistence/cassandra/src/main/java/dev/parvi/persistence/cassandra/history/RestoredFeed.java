@@ -1,0 +1,68 @@
+package dev.parvi.persistence.cassandra.history;
+
+import dev.parvi.entity.util.Futures;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
+import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes the last announcements again, from the events. Cassandra's snapshots of two tables are from different moments, so a restored event may lack
+ * its announcement although a watermark vouches for it. Each goes into its own epoch, so readers get no event twice or out of order.
+ */
+public final class RestoredFeed {
+    /** Epochs last a second or longer, so this covers snapshots that were taken within an hour. */
+    private static final long EPOCHS = 3_600;
+
+    private static final int PAGE = 500;
+
+    private final Requests requests;
+    private final Cql cql;
+    private final FeedCql feedCql;
+    private final Epochs epochs;
+    private final Partitions partitions;
+    private final RingWalk walk;
+
+    public RestoredFeed(
+            Requests requests, Cql cql, FeedCql feedCql, Epochs epochs, Partitions partitions, RingWalk walk) {
+        this.requests = requests;
+        this.cql = cql;
+        this.feedCql = feedCql;
+        this.epochs = epochs;
+        this.partitions = partitions;
+        this.walk = walk;
+    }
+
+    /** Handles one page of entities, and returns the cursor of the next one, or an empty string after the last. */
+    public CompletableFuture<String> completePage(String cursor) {
+        return epochs.read()
+                .thenCompose(seen -> walk.page("", cursor, PAGE).thenCompose(page -> {
+                    var firstEpoch = Math.max(seen.first(), seen.current() - EPOCHS);
+                    return Requests.forEach(page.entities(), extent -> complete(extent.entity(), firstEpoch))
+                            .thenApply(all -> page.next());
+                }));
+    }
+
+    private CompletableFuture<Void> complete(String entity, long firstEpoch) {
+        return partitions
+                .last(entity)
+                .thenCompose(tail -> tail.lastCount() > 0 && tail.epoch() < firstEpoch
+                        ? Futures.done()
+                        : complete(entity, tail.bucket(), firstEpoch));
+    }
+
+    /** Goes back to the partition that has an older event. */
+    private CompletableFuture<Void> complete(String entity, long bucket, long firstEpoch) {
+        return requests.sendForAll(cql.findEpochsOfEvents(entity, bucket)).thenCompose(rows -> {
+            var firstRevisions = new TreeMap<Long, Long>();
+            rows.forEach(row -> firstRevisions.merge(row.getLong("epoch"), row.getLong("number"), Math::min));
+            var isLast = bucket == 0 || !firstRevisions.headMap(firstEpoch).isEmpty();
+            return Requests.forEach(
+                            List.copyOf(firstRevisions.tailMap(firstEpoch).entrySet()),
+                            first -> requests.send(feedCql.mark(first.getKey(), entity, first.getValue(), bucket)))
+                    .thenCompose(marked -> isLast ? Futures.done() : complete(entity, bucket - 1, firstEpoch));
+        });
+    }
+}

@@ -1,0 +1,58 @@
+package dev.parvi.persistence.cassandra.ring;
+
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What has happened to the replicas of a range since its last repair.
+ *
+ * @param newReplicas those that may lack any earlier write
+ * @param lackingMax how many of the other replicas may lack an acknowledged write
+ * @param sinceMillis only a repair that begins later counts
+ */
+record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy remedy) {
+    static final Move NONE = new Move(Set.of(), 0, 0, Remedy.NOTHING);
+
+    /** More than any keyspace has replicas. */
+    private static final int ANY = 1_000;
+
+    /** The least that makes the new replicas complete. */
+    enum Remedy {
+        /** The former replica has passed on its own data. */
+        NOTHING,
+        /** The former replica has passed on its own data if the new server has bootstrapped. */
+        BOOTSTRAP,
+        /** A server that has bootstrapped has all data that is marked as repaired, which an incremental repair leaves out. */
+        BOOTSTRAP_AND_REPAIR,
+        FULL_REPAIR
+    }
+
+    /** Returns a move after which no replica is known to be complete. */
+    static Move unknown(long sinceMillis) {
+        return new Move(Set.of(), ANY, sinceMillis, Remedy.FULL_REPAIR);
+    }
+
+    boolean isPending() {
+        return remedy != Remedy.NOTHING;
+    }
+
+    /** A replica that may be incomplete passes that on to its successor. */
+    Move then(Move next) {
+        if (next.equals(NONE)) return this;
+        if (!isPending()) return next.isPending() ? next : NONE;
+        return new Move(
+                Set.copyOf(Stream.concat(newReplicas.stream(), next.newReplicas.stream())
+                        .toList()),
+                Math.max(lackingMax, next.lackingMax),
+                next.sinceMillis,
+                Remedy.FULL_REPAIR);
+    }
+
+    Move after(RingSource.Repaired repaired, Set<UUID> bootstrapped) {
+        var hasCopy = remedy != Remedy.FULL_REPAIR && bootstrapped.containsAll(newReplicas);
+        var isComplete = repaired.fullMillis() > sinceMillis
+                || (hasCopy && (remedy == Remedy.BOOTSTRAP || repaired.anyMillis() > sinceMillis));
+        return isComplete ? NONE : this;
+    }
+}
