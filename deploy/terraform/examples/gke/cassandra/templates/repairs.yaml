@@ -1,6 +1,6 @@
 {{- $name := printf "%s-repair" .Release.Name }}
-# cass-operator repairs nothing. After the replacement of a server, start this job at once:
-# kubectl create job --namespace {{ .Release.Namespace }} --from=cronjob/{{ $name }} after-replacement
+# cass-operator repairs nothing. When Parvi reports the risk changed-ring, start this job yourself:
+# kubectl create job --namespace {{ .Release.Namespace }} --from=cronjob/{{ $name }} repair-$(date +%s)
 apiVersion: batch/v1
 kind: CronJob
 metadata:

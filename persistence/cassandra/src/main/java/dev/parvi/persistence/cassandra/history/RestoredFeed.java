@@ -7,6 +7,8 @@ import dev.parvi.persistence.cassandra.epochs.FeedCql;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /**
  * Writes the last announcements again, from the events. Cassandra's snapshots of two tables are from different moments, so a restored event may lack
@@ -24,6 +26,7 @@ public final class RestoredFeed {
     private final Epochs epochs;
     private final Partitions partitions;
     private final RingWalk walk;
+    private volatile long firstEpoch;
 
     public RestoredFeed(
             Requests requests, Cql cql, FeedCql feedCql, Epochs epochs, Partitions partitions, RingWalk walk) {
@@ -37,24 +40,38 @@ public final class RestoredFeed {
 
     /** Handles one page of entities, and returns the cursor of the next one, or an empty string after the last. */
     public CompletableFuture<String> completePage(String cursor) {
-        return epochs.read()
-                .thenCompose(seen -> walk.page("", cursor, PAGE).thenCompose(page -> {
-                    var firstEpoch = Math.max(seen.first(), seen.current() - EPOCHS);
-                    return Requests.forEach(page.entities(), extent -> complete(extent.entity(), firstEpoch))
-                            .thenApply(all -> page.next());
-                }));
+        return (cursor.isEmpty() ? findFirstEpoch() : Futures.done())
+                .thenCompose(found -> walk.page("", cursor, PAGE))
+                .thenCompose(page -> Requests.forEach(page.entities(), extent -> complete(extent.entity()))
+                        .thenApply(all -> page.next()));
     }
 
-    private CompletableFuture<Void> complete(String entity, long firstEpoch) {
+    /** Counts back from the last announcement, because the operator may have set the current epoch far ahead. */
+    private CompletableFuture<Void> findFirstEpoch() {
+        return epochs.read().thenCompose(seen -> {
+            var last = new AtomicLong(seen.current());
+            return Futures.repeat(() -> {
+                        var some = LongStream.rangeClosed(last.get() - Epochs.OPEN, last.get())
+                                .boxed()
+                                .toList();
+                        return feedCql.findMarkedEpochs(some)
+                                .send(requests)
+                                .thenApply(marks -> marks.isEmpty() && last.addAndGet(-some.size()) >= seen.first());
+                    })
+                    .thenRun(() -> firstEpoch = Math.max(seen.first(), last.get() - Epochs.OPEN - EPOCHS));
+        });
+    }
+
+    private CompletableFuture<Void> complete(String entity) {
         return partitions
                 .last(entity)
                 .thenCompose(tail -> tail.lastCount() > 0 && tail.epoch() < firstEpoch
                         ? Futures.done()
-                        : complete(entity, tail.bucket(), firstEpoch));
+                        : complete(entity, tail.bucket()));
     }
 
     /** Goes back to the partition that has an older event. */
-    private CompletableFuture<Void> complete(String entity, long bucket, long firstEpoch) {
+    private CompletableFuture<Void> complete(String entity, long bucket) {
         return requests.sendForAll(cql.findEpochsOfEvents(entity, bucket)).thenCompose(rows -> {
             var firstRevisions = new TreeMap<Long, Long>();
             rows.forEach(row -> firstRevisions.merge(row.getLong("epoch"), row.getLong("number"), Math::min));
@@ -62,7 +79,7 @@ public final class RestoredFeed {
             return Requests.forEach(
                             List.copyOf(firstRevisions.tailMap(firstEpoch).entrySet()),
                             first -> requests.send(feedCql.mark(first.getKey(), entity, first.getValue(), bucket)))
-                    .thenCompose(marked -> isLast ? Futures.done() : complete(entity, bucket - 1, firstEpoch));
+                    .thenCompose(marked -> isLast ? Futures.done() : complete(entity, bucket - 1));
         });
     }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra.ring;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -49,10 +50,12 @@ record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy reme
                 Remedy.FULL_REPAIR);
     }
 
-    Move after(RingSource.Repaired repaired, Set<UUID> bootstrapped) {
-        var hasCopy = remedy != Remedy.FULL_REPAIR && bootstrapped.containsAll(newReplicas);
-        var isComplete = repaired.fullMillis() > sinceMillis
-                || (hasCopy && (remedy == Remedy.BOOTSTRAP || repaired.anyMillis() > sinceMillis));
-        return isComplete ? NONE : this;
+    /** @param bootstrapped the answers of new servers. The first "no" is final, because a later {@code nodetool rebuild} looks like a bootstrap */
+    Move after(RingSource.Repaired repaired, Map<UUID, Boolean> bootstrapped) {
+        if (repaired.fullMillis() > sinceMillis) return NONE;
+        if (remedy == Remedy.FULL_REPAIR || !bootstrapped.keySet().containsAll(newReplicas)) return this;
+        if (!newReplicas.stream().allMatch(bootstrapped::get))
+            return new Move(newReplicas, lackingMax, sinceMillis, Remedy.FULL_REPAIR);
+        return remedy == Remedy.BOOTSTRAP || repaired.anyMillis() > sinceMillis ? NONE : this;
     }
 }

@@ -83,8 +83,8 @@ record RingRecord(Layout layout, Map<UUID, Long> disks, TokenMap<Move> moves, lo
                 Math.max(version + VERSIONS_OF_A_CHANGE, view.nowMillis() * 1_000));
     }
 
-    /** Returns this record if no range has become complete. */
-    RingRecord after(TokenMap<RingSource.Repaired> repairs, Set<UUID> bootstrapped) {
+    /** Returns this record if nothing new is known of any range. */
+    RingRecord after(TokenMap<RingSource.Repaired> repairs, Map<UUID, Boolean> bootstrapped) {
         return with(moves.combine(repairs, (move, repaired) -> move.after(repaired, bootstrapped)));
     }
 

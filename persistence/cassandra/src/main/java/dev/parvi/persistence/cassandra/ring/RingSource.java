@@ -24,7 +24,7 @@ public interface RingSource {
     /** Returns a part of the {@link #shortView}, with still less work. */
     CompletableFuture<String> replication(Node server);
 
-    /** Returns whether the server is known to have received its data from other servers when it joined. */
+    /** Returns whether the server is known to have received data from other servers, as in a bootstrap. */
     CompletableFuture<Boolean> hasBootstrapped(Node server);
 
     /** Returns what is known of the repairs that began after this time. */

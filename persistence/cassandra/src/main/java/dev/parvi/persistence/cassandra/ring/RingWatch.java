@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,15 +153,18 @@ public final class RingWatch {
                                 isConfirmed ? record.repaired() : record.after(repairs, bootstrapped));
     }
 
-    private CompletableFuture<Set<UUID>> bootstrapped(RingRecord record, List<RingSource.Identity> servers) {
+    /** Leaves out the servers that do not answer. */
+    private CompletableFuture<Map<UUID, Boolean>> bootstrapped(RingRecord record, List<RingSource.Identity> servers) {
         var wanted = record.newReplicas(move -> move.remedy() != Move.Remedy.FULL_REPAIR);
+        var answers = new ConcurrentHashMap<UUID, Boolean>();
         return Requests.forEach(
                         servers.stream()
                                 .filter(each -> wanted.contains(each.hostId()))
                                 .toList(),
                         each -> source.hasBootstrapped(each.server())
-                                .thenApply(has -> has ? Stream.of(each.hostId()) : Stream.<UUID>empty()))
-                .thenApply(found -> found.stream().flatMap(id -> id).collect(Collectors.toSet()));
+                                .thenAccept(has -> answers.put(each.hostId(), has))
+                                .exceptionally(silent -> null))
+                .thenApply(all -> answers);
     }
 
     /** A change counts at once. A repaired ring is stored first, because the next node would take a missing record for a new keyspace. */

@@ -8,8 +8,10 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import java.time.Duration;
@@ -217,7 +219,10 @@ public final class SystemTables implements RingSource {
                         SimpleStatement.newInstance(
                                 "SELECT keyspace_name FROM system.available_ranges_v2 WHERE keyspace_name = ?",
                                 keyspace))
-                .handle((rows, failure) -> failure == null && !rows.isEmpty());
+                .thenApply(rows -> !rows.isEmpty())
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof UnauthorizedException
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override

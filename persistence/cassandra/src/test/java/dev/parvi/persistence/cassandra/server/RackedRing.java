@@ -4,12 +4,6 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.parvi.persistence.cassandra.server.CassandraJars;
-import dev.parvi.persistence.cassandra.server.CassandraOptions;
-import dev.parvi.persistence.cassandra.server.Jdk17;
-import dev.parvi.persistence.cassandra.server.LoopbackPorts;
-import dev.parvi.persistence.cassandra.server.RingLayout;
-import dev.parvi.persistence.cassandra.server.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

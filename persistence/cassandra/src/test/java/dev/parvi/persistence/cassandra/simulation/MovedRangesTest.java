@@ -106,6 +106,10 @@ final class MovedRangesTest {
                 .orElseThrow();
 
         assertThat(readsWithout(old, moved)).isEqualTo(bootstraps);
+
+        // nodetool rebuild leaves the same record as a bootstrap.
+        added.hasBootstrapped = true;
+        assertThat(readsWithout(old, moved)).isEqualTo(bootstraps);
     }
 
     @Test

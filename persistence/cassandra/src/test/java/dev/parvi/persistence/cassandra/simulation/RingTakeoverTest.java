@@ -59,7 +59,7 @@ final class RingTakeoverTest {
 
         Flaw.NO_FENCES.applyTo(simulated.ring);
         append(next, "a/1", 1, "two");
-        simulated.loop.sleep(RingServers.RING_DELAY_MILLIS);
+        simulated.loop.sleep(RingOperator.RING_DELAY_MILLIS);
 
         assertThat(load.resume()).isCompletedWithValue(2L);
     }

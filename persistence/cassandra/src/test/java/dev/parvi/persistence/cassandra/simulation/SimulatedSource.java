@@ -31,7 +31,7 @@ record SimulatedSource(SimulatedRing ring, RingSession session) implements RingS
 
     @Override
     public CompletableFuture<Boolean> hasBootstrapped(Node server) {
-        return session.ask(server, asked -> asked.hasBootstrapped).exceptionally(lost -> false);
+        return session.ask(server, asked -> asked.hasBootstrapped);
     }
 
     @Override

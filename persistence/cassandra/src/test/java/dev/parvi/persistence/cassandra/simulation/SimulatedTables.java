@@ -1,6 +1,5 @@
 package dev.parvi.persistence.cassandra.simulation;
 
-import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.persistence.cassandra.ring.Layout;
 import dev.parvi.persistence.cassandra.ring.RingSource;
 import dev.parvi.persistence.cassandra.ring.Topology;
