@@ -150,8 +150,8 @@ final class ExplainScenario {
         last.kill();
         await().atMost(WAIT_MAX)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(
-                        () -> assertThat(explain(nodes.get(0), lost.get(0))).contains("\"findings\":[]"));
+                .untilAsserted(() ->
+                        assertThat(explain(nodes.get(0), lost.get(0))).containsPattern(onlyFinding("removed-node")));
     }
 
     private static List<CompletableFuture<Integer>> askedByMany(String entity) {
@@ -187,9 +187,12 @@ final class ExplainScenario {
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> {
                         for (var n = 0; n < ENOUGH; n++) request.send();
-                        assertThat(explain(node, entity))
-                                .containsPattern("\"findings\":\\[\\{\"code\":\"" + code + "\"[^{}]*}]");
+                        assertThat(explain(node, entity)).containsPattern(onlyFinding(code));
                     });
+    }
+
+    private static String onlyFinding(String code) {
+        return "\"findings\":\\[\\{\"code\":\"" + code + "\"[^{}]*}]";
     }
 
     private static String explain(TestNode node, String entity) throws IOException {
