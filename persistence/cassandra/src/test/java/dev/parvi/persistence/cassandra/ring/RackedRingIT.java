@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.cassandra.OneNode;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,9 +86,13 @@ final class RackedRingIT {
             second.stop();
             await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(failures(running))
-                            .hasSizeBetween(1, ENTITIES - 1)
+                            .isNotEmpty()
                             .allMatch(reason -> reason.contains(secondId + " in rack b")
                                     && reason.contains("until the changed ring is repaired")));
+            assertThat(IntStream.range(0, ENTITIES).mapToObj(n -> running.load("a/" + n, SnapshotRange.ALL)))
+                    .as("reads that need a single range")
+                    .anyMatch(read ->
+                            read.handle((none, failure) -> failure == null).join());
             second.start();
             third.stop();
             awaitAllEvents(running);
@@ -147,7 +153,7 @@ final class RackedRingIT {
         var failures = new ArrayList<String>();
         for (var n = 0; n < ENTITIES; n++) {
             try {
-                var found = get(store.recentHead("a/" + n));
+                var found = new StoreClient(store).records("a/" + n).size();
                 if (found != head)
                     throw new IllegalStateException("a/" + n + " has " + found + " of " + head + " events");
             } catch (CompletionException failure) {

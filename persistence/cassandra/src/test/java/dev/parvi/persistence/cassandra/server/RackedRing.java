@@ -167,6 +167,7 @@ public final class RackedRing implements AutoCloseable {
             assertThat(status).startsWith("COMPLETED");
         }
 
+        @SuppressWarnings("BanJNDI") // The server is a child of this process.
         private <T> T manage(Function<StorageService, T> operation) {
             try (var connection = JMXConnectorFactory.connect(
                     new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + managementPort + "/jmxrmi"))) {
