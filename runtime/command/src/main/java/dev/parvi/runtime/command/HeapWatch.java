@@ -38,7 +38,6 @@ final class HeapWatch {
     private static final int SHARE_AFTER_ERROR = 16;
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
-    private static final Duration THRASHING_MAX = Duration.ofSeconds(9);
     private static final int COLLECTING_PERCENT_MAX = 90;
 
     // Initialized early, because there is no memory for them, or for class loading, once the heap is full.
@@ -65,27 +64,21 @@ final class HeapWatch {
             // A short command ends before it needs the beans, which take long to load.
             Thread.sleep(WINDOW.toMillis());
             var collectors = ManagementFactory.getGarbageCollectorMXBeans().toArray(GarbageCollectorMXBean[]::new);
-            awaitThrashing(collectors);
+            for (var windows = 0; windows < FAILURES_MAX; ) windows = isThrashing(collectors) ? windows + 1 : 0;
             terminate();
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Counts time, not samples: each call into the JVM can wait for a whole collection, so one sample can take longer than the limit. */
-    private static void awaitThrashing(GarbageCollectorMXBean[] collectors) throws InterruptedException {
-        var freeMin = Runtime.getRuntime().maxMemory() / SHARE_AFTER_ERROR;
-        var collectedBefore = collectionMillis(collectors);
+    /** Waits for one window. */
+    private static boolean isThrashing(GarbageCollectorMXBean[] collectors) throws InterruptedException {
         var begun = System.nanoTime();
-        while (true) {
-            Thread.sleep(WINDOW.toMillis());
-            var millis = (System.nanoTime() - begun) / 1_000_000;
-            var collected = collectionMillis(collectors);
-            if (100 * (collected - collectedBefore) / millis < COLLECTING_PERCENT_MAX || freeBytes() >= freeMin) {
-                collectedBefore = collected;
-                begun = System.nanoTime();
-            } else if (millis >= THRASHING_MAX.toMillis()) return;
-        }
+        var collected = collectionMillis(collectors);
+        Thread.sleep(WINDOW.toMillis());
+        var percent = 100 * (collectionMillis(collectors) - collected) / ((System.nanoTime() - begun) / 1_000_000);
+        return percent >= COLLECTING_PERCENT_MAX
+                && freeBytes() < Runtime.getRuntime().maxMemory() / SHARE_AFTER_ERROR;
     }
 
     private static long collectionMillis(GarbageCollectorMXBean[] collectors) {

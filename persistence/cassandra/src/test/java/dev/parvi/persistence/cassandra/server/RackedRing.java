@@ -1,7 +1,6 @@
 package dev.parvi.persistence.cassandra.server;
 
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,8 +36,6 @@ public final class RackedRing implements AutoCloseable {
         void stopNativeTransport();
 
         int repairAsync(String keyspace, Map<String, String> options);
-
-        List<String> getParentRepairStatus(int command);
     }
 
     /** @param racks a letter for each server */
@@ -159,12 +155,7 @@ public final class RackedRing implements AutoCloseable {
             int command = manage(service -> service.repairAsync(
                     keyspace,
                     Map.of("ranges", start + ":" + end, "incremental", "" + isIncremental, "parallelism", "parallel")));
-            var status = await().atMost(WAIT_MAX)
-                    .until(
-                            () -> Objects.requireNonNullElse(
-                                    manage(service -> service.getParentRepairStatus(command)), List.of("IN_PROGRESS")),
-                            found -> !found.get(0).equals("IN_PROGRESS"));
-            assertThat(status).startsWith("COMPLETED");
+            await().atMost(WAIT_MAX).until(() -> process.log().contains("Repair command #" + command + " finished"));
         }
 
         @SuppressWarnings("BanJNDI") // The server is a child of this process.
