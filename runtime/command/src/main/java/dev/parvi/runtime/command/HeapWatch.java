@@ -11,6 +11,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * without the memory to report it, the process ends at once: the node may have lost any of its threads by then.
  *
  * <p>In a large heap, one failed allocation can take minutes, because each waiting thread causes its own collections first. A second thread therefore
- * allocates nothing, and ends the process when it does little but collect a full heap.
+ * allocates nothing, and ends the process when it does little but collect garbage.
  */
 final class HeapWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -39,6 +40,7 @@ final class HeapWatch {
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
     private static final int COLLECTING_PERCENT_MAX = 90;
+    private static final long RESERVE_BYTES_MAX = 128 << 20;
 
     // Initialized early, because there is no memory for them, or for class loading, once the heap is full.
     private static final int EXIT_CODE = StartFailure.Exit.MACHINE.code();
@@ -47,6 +49,10 @@ final class HeapWatch {
 
     /** Standard output without the lock of {@link System#out}, which a thread without memory may hold. */
     private static final FileOutputStream OUTPUT = new FileOutputStream(FileDescriptor.out);
+
+    /** The JVM cannot halt while threads wait for one collection after the other, so they first get this memory. */
+    @SuppressWarnings("UnusedVariable")
+    private static volatile byte @Nullable [] reserve;
 
     private HeapWatch() {}
 
@@ -63,7 +69,12 @@ final class HeapWatch {
         try {
             // A short command ends before it needs the beans, which take long to load.
             Thread.sleep(WINDOW.toMillis());
-            var collectors = ManagementFactory.getGarbageCollectorMXBeans().toArray(GarbageCollectorMXBean[]::new);
+            reserve = new byte
+                    [(int) Math.min(RESERVE_BYTES_MAX, Runtime.getRuntime().maxMemory() / SHARE)];
+            // The cycles of ZGC and Shenandoah are no pauses.
+            var collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> !collector.getName().endsWith("Cycles"))
+                    .toArray(GarbageCollectorMXBean[]::new);
             for (var windows = 0; windows < FAILURES_MAX; ) windows = isThrashing(collectors) ? windows + 1 : 0;
             terminate();
         } catch (InterruptedException ended) {
@@ -71,14 +82,13 @@ final class HeapWatch {
         }
     }
 
-    /** Waits for one window. */
+    /** Waits for one window. It must not ask how much is free: that takes the lock of the heap, for which it could wait for minutes. */
     private static boolean isThrashing(GarbageCollectorMXBean[] collectors) throws InterruptedException {
         var begun = System.nanoTime();
         var collected = collectionMillis(collectors);
         Thread.sleep(WINDOW.toMillis());
         var percent = 100 * (collectionMillis(collectors) - collected) / ((System.nanoTime() - begun) / 1_000_000);
-        return percent >= COLLECTING_PERCENT_MAX
-                && freeBytes() < Runtime.getRuntime().maxMemory() / SHARE_AFTER_ERROR;
+        return percent >= COLLECTING_PERCENT_MAX;
     }
 
     private static long collectionMillis(GarbageCollectorMXBean[] collectors) {
@@ -120,6 +130,7 @@ final class HeapWatch {
     }
 
     private static void terminate() {
+        reserve = null;
         try {
             OUTPUT.write(LAST_WORDS);
         } catch (IOException ignored) {
