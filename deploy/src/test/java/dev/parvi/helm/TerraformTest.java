@@ -1,5 +1,6 @@
 package dev.parvi.helm;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -186,9 +187,9 @@ class TerraformTest {
         YAML.readerFor(JsonNode.class)
                 .<JsonNode>readValues(objects)
                 .forEachRemaining(each -> byKind.put(each.path("kind").asText(), each));
-        var ring = byKind.get("CassandraDatacenter");
-        assertThat(byKind.get("CronJob").findValues("args").stream()
-                        .map(args -> args.get(1).textValue()))
+        var ring = requireNonNull(byKind.get("CassandraDatacenter"));
+        var repairs = requireNonNull(byKind.get("CronJob"));
+        assertThat(repairs.findValues("args").stream().map(args -> args.get(1).textValue()))
                 .as("the pods that are repaired")
                 .containsExactly("cassandra-dc1-a-sts-0", "cassandra-dc1-b-sts-0", "cassandra-dc1-c-sts-0");
         var cluster = ring.at("/spec/clusterName").textValue();
