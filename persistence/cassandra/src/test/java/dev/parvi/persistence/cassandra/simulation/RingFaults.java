@@ -64,6 +64,11 @@ public final class RingFaults {
         return happens(stalledPermille);
     }
 
+    /** The first append of a partition has a protocol of its own, and is rarer still. */
+    boolean stallsAppend(boolean isFirst) {
+        return happens(isFirst ? 3 * stalledPermille : stalledPermille);
+    }
+
     long stall() {
         return awaited(LATE_MILLIS_MAX - loop.below(LATE_MILLIS_MAX * 2 / 3));
     }

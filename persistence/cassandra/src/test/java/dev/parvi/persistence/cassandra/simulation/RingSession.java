@@ -123,7 +123,8 @@ final class RingSession {
         timestamp = Math.max(timestamp + 1, client.millis() * 1_000);
         var time = timestamp;
         var last = batch.get(batch.size() - 1).kind();
-        var stalls = last.verb.equals("INSERT") && last.table.name().equals("event") && faults.hitsAppend();
+        var isFirst = !batch.get(0).kind().conditions.isEmpty();
+        var stalls = last.verb.equals("INSERT") && last.table.name().equals("event") && faults.stallsAppend(isFirst);
         if (stalls) client.onStalled();
         // A speculative execution can arrive long after the one that is answered.
         if (isIdempotent && faults.loses()) loop.after(faults.longDelay(), () -> ring.write(batch, time, unused -> {}));
