@@ -87,7 +87,7 @@ public final class CompleteReads implements OverlappingQuorums {
     public boolean suffice() {
         var known = watch.last();
         return known != null
-                && known.record().isRepaired()
+                && known.isRepaired()
                 && !known.checksServers(clocks.now())
                 && !known.checksReplication(true);
     }

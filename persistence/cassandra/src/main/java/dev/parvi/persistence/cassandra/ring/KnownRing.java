@@ -33,6 +33,7 @@ final class KnownRing {
     private final RingRecord record;
     private final TokenMap<Set<UUID>> replicas;
     private final int factor;
+    private final boolean isRepaired;
     private final Moment begun;
     /** When each server has last shown that it is the same. */
     private final Map<UUID, Moment> answers = new HashMap<>();
@@ -57,6 +58,7 @@ final class KnownRing {
                 ? last.replicas
                 : record.layout().replicas();
         factor = record.topology().replicas();
+        isRepaired = record.isRepaired();
         isDisputed = !views.others().isEmpty();
         local = views.common().news().keySet();
         if (last != null) answers.putAll(last.answers);
@@ -73,6 +75,10 @@ final class KnownRing {
 
     RingRecord record() {
         return record;
+    }
+
+    boolean isRepaired() {
+        return isRepaired;
     }
 
     boolean isRecent(Moment now) {
@@ -101,7 +107,7 @@ final class KnownRing {
 
     /** Returns whether a read must make sure that the keyspace was not altered meanwhile. */
     boolean checksReplication(boolean isOfEachAppend) {
-        if (isOfEachAppend && factor >= REPLICAS && record.isRepaired()) return false;
+        if (isOfEachAppend && factor >= REPLICAS && isRepaired) return false;
         return record.topology().servers().size() > Math.min(factor, REPLICAS);
     }
 
@@ -125,7 +131,7 @@ final class KnownRing {
     /** Without a token, the read may cover any ranges. */
     RangeReplicas range(OptionalLong token, Set<UUID> unverifiedServers) {
         if (token.isEmpty()) {
-            var isComplete = record.isRepaired() && unverifiedServers.isEmpty();
+            var isComplete = isRepaired && unverifiedServers.isEmpty();
             return new RangeReplicas(
                     Set.of(), factor, isComplete ? Move.NONE : Move.unknown(record.sinceMillis()), unverifiedServers);
         }

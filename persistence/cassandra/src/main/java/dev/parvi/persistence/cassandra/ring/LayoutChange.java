@@ -16,6 +16,7 @@ final class LayoutChange {
     private final Set<UUID> newServers;
 
     private final boolean isOneStep;
+    private final boolean hasReplacements;
     /** Whether Cassandra copies each range from the replica that gives it up, as in a join, a decommission or a move. */
     private final boolean mayBeOrderly;
 
@@ -34,7 +35,7 @@ final class LayoutChange {
                 serversOf(after, added).filter(before.places()::containsKey).toList();
         var isAltered = !before.topology().replication().equals(after.topology().replication());
         // Replacements keep the places, so any number of them changes no other replica.
-        var hasReplacements = !serversOf(after, added).toList().containsAll(newServers) || !replaced.isEmpty();
+        hasReplacements = !serversOf(after, added).toList().containsAll(newServers) || !replaced.isEmpty();
         var steps = gone.size() + added.size() - shifted.size() + (isAltered ? 1 : 0) + (hasReplacements ? 1 : 0);
         isOneStep = steps == 1;
         mayBeOrderly = !isAltered && !hasReplacements && shifted.stream().allMatch(this::keepsRack);
@@ -60,8 +61,9 @@ final class LayoutChange {
 
     /** An old server leaves no record of having received a range, which it has not after {@code assassinate}. */
     private Move.Remedy remedy(Set<UUID> fresh, boolean isHandedOver) {
-        if (!fresh.isEmpty() && newServers.containsAll(fresh))
-            return isHandedOver ? Move.Remedy.BOOTSTRAP : Move.Remedy.BOOTSTRAP_AND_REPAIR;
+        var areNew = !fresh.isEmpty() && newServers.containsAll(fresh);
+        if (areNew && isHandedOver) return Move.Remedy.BOOTSTRAP;
+        if (areNew && hasReplacements) return Move.Remedy.BOOTSTRAP_AND_REPAIR;
         return isHandedOver && newServers.isEmpty() ? Move.Remedy.NOTHING : Move.Remedy.FULL_REPAIR;
     }
 

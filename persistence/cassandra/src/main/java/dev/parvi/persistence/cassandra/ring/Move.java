@@ -24,7 +24,7 @@ record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy reme
         NOTHING,
         /** The former replica has passed on its own data if the new server has bootstrapped. */
         BOOTSTRAP,
-        /** A server that has bootstrapped has all data that is marked as repaired, which an incremental repair leaves out. */
+        /** A replacement that has bootstrapped has all data that is marked as repaired, which an incremental repair leaves out. */
         BOOTSTRAP_AND_REPAIR,
         FULL_REPAIR
     }
@@ -34,6 +34,14 @@ record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy reme
         return new Move(Set.of(), ANY, sinceMillis, Remedy.FULL_REPAIR);
     }
 
+    /**
+     * Returns a move that waits for nothing, but after which a replica may lack data that is marked as repaired. An incremental repair can mark data
+     * while a replica passes on its own, and never compares it again. The next move therefore needs a full repair.
+     */
+    static Move settled(long sinceMillis) {
+        return new Move(Set.of(), 0, sinceMillis, Remedy.NOTHING);
+    }
+
     boolean isPending() {
         return remedy != Remedy.NOTHING;
     }
@@ -41,7 +49,8 @@ record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy reme
     /** A replica that may be incomplete passes that on to its successor. */
     Move then(Move next) {
         if (next.equals(NONE)) return this;
-        if (!isPending()) return next.isPending() ? next : NONE;
+        if (!isPending() && !next.isPending()) return settled(next.sinceMillis);
+        if (equals(NONE) || (!isPending() && next.remedy == Remedy.BOOTSTRAP)) return next;
         return new Move(
                 Set.copyOf(Stream.concat(newReplicas.stream(), next.newReplicas.stream())
                         .toList()),
@@ -53,9 +62,12 @@ record Move(Set<UUID> newReplicas, int lackingMax, long sinceMillis, Remedy reme
     /** @param bootstrapped the answers of new servers. The first "no" is final, because a later {@code nodetool rebuild} looks like a bootstrap */
     Move after(RingSource.Repaired repaired, Map<UUID, Boolean> bootstrapped) {
         if (repaired.fullMillis() > sinceMillis) return NONE;
-        if (remedy == Remedy.FULL_REPAIR || !bootstrapped.keySet().containsAll(newReplicas)) return this;
+        if (!isPending()
+                || remedy == Remedy.FULL_REPAIR
+                || !bootstrapped.keySet().containsAll(newReplicas)) return this;
         if (!newReplicas.stream().allMatch(bootstrapped::get))
             return new Move(newReplicas, lackingMax, sinceMillis, Remedy.FULL_REPAIR);
-        return remedy == Remedy.BOOTSTRAP || repaired.anyMillis() > sinceMillis ? NONE : this;
+        if (remedy == Remedy.BOOTSTRAP) return settled(sinceMillis);
+        return repaired.anyMillis() > sinceMillis ? NONE : this;
     }
 }

@@ -36,7 +36,7 @@ final class RecordTexts {
         var since = Long.parseLong(parts[1]);
         return RingRecord.of(
                 Layout.of(new Topology(parts[3], parseList(parts[2], UUID::fromString))),
-                parts[0].equals(REPAIRED) ? Move.NONE : Move.unknown(since),
+                parts[0].equals(REPAIRED) ? Move.settled(since) : Move.unknown(since),
                 since,
                 version);
     }

@@ -46,7 +46,7 @@ record RingRecord(Layout layout, Map<UUID, Long> disks, TokenMap<Move> moves, lo
     }
 
     boolean isRepaired() {
-        return moves.isEverywhere(Move.NONE);
+        return moves.values().noneMatch(Move::isPending);
     }
 
     /** Returns the new replicas of the moves that match. */
@@ -88,8 +88,9 @@ record RingRecord(Layout layout, Map<UUID, Long> disks, TokenMap<Move> moves, lo
         return with(moves.combine(repairs, (move, repaired) -> move.after(repaired, bootstrapped)));
     }
 
+    /** A confirmation does not say which kind of repair has run. */
     RingRecord repaired() {
-        return with(TokenMap.of(Move.NONE));
+        return isRepaired() ? this : with(TokenMap.of(Move.settled(sinceMillis)));
     }
 
     private RingRecord with(TokenMap<Move> left) {

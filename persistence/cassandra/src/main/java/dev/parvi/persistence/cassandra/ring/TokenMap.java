@@ -57,10 +57,6 @@ public record TokenMap<V>(NavigableMap<Long, V> byEnd) {
         return byEnd.ceilingKey(token);
     }
 
-    boolean isEverywhere(V value) {
-        return byEnd.size() == 1 && byEnd.containsValue(value);
-    }
-
     Stream<V> values() {
         return byEnd.values().stream();
     }

@@ -30,7 +30,7 @@ final class RepairHistoryTest {
                 "'' | false"
             })
     void ranges_add_up_to_the_ring(String ranges, boolean isCovered) {
-        assertThat(latest(full(5, ranges)).isEverywhere(new RingSource.Repaired(5, 5)))
+        assertThat(latest(full(5, ranges)).equals(TokenMap.of(new RingSource.Repaired(5, 5))))
                 .isEqualTo(isCovered);
     }
 

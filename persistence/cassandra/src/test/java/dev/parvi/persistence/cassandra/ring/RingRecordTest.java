@@ -58,6 +58,18 @@ final class RingRecordTest {
                 .containsOnly(Move.Remedy.FULL_REPAIR);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, BOOTSTRAP_AND_REPAIR", "true, FULL_REPAIR"})
+    void a_replacement_needs_a_full_repair_if_servers_may_have_joined_under_release_6(
+            boolean isOfRelease6, Move.Remedy remedy) {
+        var stored = isOfRelease6 ? RecordTexts.parseSummary(RecordTexts.summary(first), 7) : first;
+        var changed = stored.after(view(1_500, D, "rack c"), List.of(), any -> true)
+                .after(view(2_000, NEW, "rack c"), List.of(), any -> false);
+
+        assertThat(changed.moves().values().filter(Move::isPending).map(Move::remedy))
+                .containsOnly(remedy);
+    }
+
     /** The last server has a quarter of the ring. */
     private static RingSource.View view(long millis, UUID last, String rack) {
         var places = Map.of(

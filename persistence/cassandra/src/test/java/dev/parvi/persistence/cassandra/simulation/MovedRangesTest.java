@@ -72,6 +72,26 @@ final class MovedRangesTest {
         assertThat(readsWithout(second, ENTITY)).isEqualTo(bootstraps);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_incremental_repair_does_not_count_after_one_that_may_have_run_during_a_decommission(boolean restarts) {
+        simulated.without(first, () -> new StoreClient(store).append(ENTITY, 1, "w", "acknowledged"));
+        simulated.loop.sleep(30_000);
+        operator.setRepairsMeanwhile(true);
+        operator.decommission(first);
+        simulated.loop.sleep(30_000);
+        if (restarts) store.close();
+        var next = restarts ? simulated.open() : store;
+
+        operator.replace(lose(third), false, true);
+        simulated.loop.sleep(30_000);
+        operator.repair(sector, false);
+        simulated.loop.sleep(30_000);
+        lose(second);
+
+        assertThatThrownBy(next.head(ENTITY)::join).hasMessageContaining("until the changed ring is repaired");
+    }
+
     @Test
     void the_removal_of_a_lost_server_needs_a_full_repair() {
         operator.remove(lose(first));

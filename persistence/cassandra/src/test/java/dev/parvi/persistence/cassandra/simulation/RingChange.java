@@ -42,6 +42,8 @@ enum RingChange {
     long begin(SimulatedRing ring) {
         var operator = ring.operator();
         var server = ring.loop().oneOf(ring.servers().all());
+        operator.setRepairsMeanwhile(
+                (this == JOIN || this == DECOMMISSION) && ring.loop().chance(50));
         return switch (this) {
             case ONE_TO_TWO_REPLICAS, THREE_TO_TWO_REPLICAS -> soon(ring, () -> operator.alter(2));
             case ONE_TO_THREE_REPLICAS, TWO_TO_THREE_REPLICAS, THREE_TO_FOUR_REPLICAS, THREE_TO_SIX_REPLICAS ->

@@ -23,6 +23,8 @@ final class RingOperator {
 
     private final List<TokenMap.Span<RingSource.Repaired>> repairs = new ArrayList<>();
 
+    private boolean repairsMeanwhile;
+
     /** Where a new replica gets its data. */
     private enum Source {
         NOWHERE,
@@ -36,6 +38,11 @@ final class RingOperator {
         this.ring = ring;
         this.servers = ring.servers();
         this.loop = ring.loop();
+    }
+
+    /** Lets an incremental repair of the old replicas run while a server joins or leaves, after its data was streamed. */
+    void setRepairsMeanwhile(boolean repairs) {
+        repairsMeanwhile = repairs;
     }
 
     /** A new datacenter with the global scope is the same to a quorum. */
@@ -83,7 +90,8 @@ final class RingOperator {
             var fresh = now.stream().filter(server -> !old.contains(server)).toList();
             for (var server : fresh) fill(server.data, sector, source, old);
             if (fresh.isEmpty() && old.size() == now.size()) continue;
-            var hasCopy = source != Source.NOWHERE && Collections.disjoint(fresh, earlierServers);
+            if (source == Source.PREDECESSOR && repairsMeanwhile) exchange(sector, old, false);
+            var hasCopy = source == Source.SURVIVOR && Collections.disjoint(fresh, earlierServers);
             unrepaired.onChange(sector, old.size(), fresh, source == Source.PREDECESSOR, hasCopy);
         }
     }
@@ -106,17 +114,8 @@ final class RingOperator {
         for (var sector = 0; sector < RingServers.SECTORS; sector++) repair(sector, true);
     }
 
-    /** Fails if a replica is down. */
     void repair(int sector, boolean isFull) {
-        var replicas =
-                servers.replicas(sector).stream().map(server -> server.data).toList();
-        if (!replicas.stream().allMatch(Replica::isUp)) return;
-        loop.trace(() -> (isFull ? "a full" : "an incremental") + " repair of sector " + sector + " runs");
-        var found = new Replica();
-        for (var from : replicas)
-            from.streamTo(found, ring.isIn(sector).and((table, key) -> isFull || !marked.hasAllOf(from, table, key)));
-        for (var to : replicas) found.streamTo(to, (table, key) -> true);
-        if (!isFull) found.streamTo(marked, (table, key) -> true);
+        if (!exchange(sector, servers.replicas(sector), isFull)) return;
         var end = RingServers.lastToken(sector);
         var fullMillis = isFull
                 ? loop.millis()
@@ -124,6 +123,19 @@ final class RingOperator {
         repairs.add(new TokenMap.Span<>(
                 RingServers.lastToken(sector - 1), end, new RingSource.Repaired(fullMillis, loop.millis())));
         unrepaired.onRepair(sector, isFull);
+    }
+
+    /** Fails if a replica is down. */
+    private boolean exchange(int sector, List<RingServer> among, boolean isFull) {
+        var replicas = among.stream().map(server -> server.data).toList();
+        if (!replicas.stream().allMatch(Replica::isUp)) return false;
+        loop.trace(() -> (isFull ? "a full" : "an incremental") + " repair of sector " + sector + " runs");
+        var found = new Replica();
+        for (var from : replicas)
+            from.streamTo(found, ring.isIn(sector).and((table, key) -> isFull || !marked.hasAllOf(from, table, key)));
+        for (var to : replicas) found.streamTo(to, (table, key) -> true);
+        if (!isFull) found.streamTo(marked, (table, key) -> true);
+        return true;
     }
 
     TokenMap<RingSource.Repaired> repairs() {

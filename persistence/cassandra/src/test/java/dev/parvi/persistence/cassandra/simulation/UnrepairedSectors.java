@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,9 @@ final class UnrepairedSectors {
     private static final int ANY = 99;
 
     private final Map<Integer, Gap> gaps = new HashMap<>();
+    /** The sectors in which a replica may lack data that an incremental repair has marked. */
+    private final Set<Integer> handedOver = new HashSet<>();
+
     private boolean isWitnessed = true;
     private boolean isPreviousKnown = true;
 
@@ -30,14 +34,21 @@ final class UnrepairedSectors {
     }
 
     void onChange(int sector, int oldFactor, List<RingServer> fresh, boolean isHandedOver, boolean hasCopy) {
-        var lackingMax = isPreviousKnown ? oldFactor - (oldFactor / 2 + 1) : ANY;
+        // A quorum of new replicas hides the record of the ring too, so a new node may not know which replicas are old.
+        var lackingMax = isPreviousKnown && fresh.size() <= oldFactor ? oldFactor - (oldFactor / 2 + 1) : ANY;
         var earlier = gaps.get(sector);
         if (earlier != null) {
             var incomplete =
                     Stream.concat(earlier.incomplete.stream(), fresh.stream()).collect(Collectors.toSet());
             gaps.put(sector, new Gap(incomplete, Math.max(lackingMax, earlier.lackingMax), true));
         } else if (!isHandedOver || !isWitnessed)
-            gaps.put(sector, new Gap(Set.copyOf(fresh), lackingMax, !hasCopy || !isPreviousKnown));
+            gaps.put(
+                    sector,
+                    new Gap(
+                            Set.copyOf(fresh),
+                            lackingMax,
+                            !hasCopy || !isPreviousKnown || handedOver.contains(sector)));
+        if (isHandedOver) handedOver.add(sector);
     }
 
     void onRepair(int sector, boolean isFull) {
