@@ -7,12 +7,13 @@ import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AllDeadLetters;
@@ -53,11 +54,8 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     /** The commands that have waited for a failed load become dead letters within this time. */
     private static final Duration FAILURE_KEPT = Duration.ofSeconds(1);
 
-    /** The message of the store may name its file or server, so it is only in the log. */
-    private static final NotServing UNREAD = new NotServing("the entity could not be read from the store");
-
     private final Deadlines attempts;
-    private final Set<EntityName> failedLoads = new HashSet<>();
+    private final Map<EntityName, NotServing> failedLoads = new HashMap<>();
 
     private DeadLetterResponder(Deadlines attempts) {
         this.attempts = attempts;
@@ -158,16 +156,17 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     }
 
     private void onFailedLoad(FailedLoad load) {
-        failedLoads.add(load.entity());
+        failedLoads.put(
+                load.entity(), ShownReason.forClient("the entity could not be read from the store", load.cause()));
         getTimers().startSingleTimer(load.entity(), load.entity(), FAILURE_KEPT);
     }
 
     private NotServing refusal(EntityCommand command) {
-        return failedLoads.contains(new EntityName(command.type().name(), command.id())) ? UNREAD : EntityMoves.REFUSAL;
+        return failedLoads.getOrDefault(new EntityName(command.type().name(), command.id()), EntityMoves.REFUSAL);
     }
 
     /** An entity publishes it before it stops. Pekko holds back its commands during the load, so it cannot answer them itself. */
-    record FailedLoad(EntityName entity) {}
+    record FailedLoad(EntityName entity, Throwable cause) {}
 
     private record Gone(String address) {}
 }

@@ -252,7 +252,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             getContext()
                     .getSystem()
                     .eventStream()
-                    .publish(new DeadLetterResponder.FailedLoad(new EntityName(type, id)));
+                    .publish(new DeadLetterResponder.FailedLoad(new EntityName(type, id), cause));
     }
 
     // Messages

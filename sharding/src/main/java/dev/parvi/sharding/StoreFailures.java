@@ -4,6 +4,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.ShownReason;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
 import org.apache.pekko.persistence.RecoveryTimedOut;
@@ -33,7 +34,7 @@ final class StoreFailures {
      */
     static CommandOutcome toOutcome(Throwable cause) {
         if (cause instanceof Rejection) return new NotServing("an earlier command could not be stored", cause);
-        if (cause instanceof NotServing) return new NotServing("the store did not accept its events", cause);
+        if (cause instanceof NotServing) return ShownReason.forClient("the store did not accept its events", cause);
         if (cause instanceof CircuitBreakerOpenException) return new NotServing("the store is failing", cause);
         return new OutcomeUnknown("the store did not confirm whether the command is stored", cause);
     }

@@ -12,6 +12,7 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeadLetterResponderTest {
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -81,17 +84,21 @@ class DeadLetterResponderTest {
         assertThat(direct).succeedsWithin(SOON).isSameAs(EntityMoves.REFUSAL);
     }
 
-    @Test
-    void a_command_that_has_waited_for_a_failed_load_learns_that_the_store_has_failed() {
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ': a server is down'"})
+    void a_command_that_has_waited_for_a_failed_load_learns_no_more_than_the_store_lets_it(
+            boolean isShown, String reason) {
+        var secret = new NotServing("db.example does not answer");
+        var cause = isShown ? ShownReason.refusal("a server is down", secret) : secret;
         var direct = new CompletableFuture<CommandOutcome>();
         var waiting = new TimedCommand(command("unread", "Add", 1, "k"), System.nanoTime(), direct::complete);
 
-        SYSTEM.eventStream().publish(new DeadLetterResponder.FailedLoad(new EntityName("ledger", "unread")));
+        SYSTEM.eventStream().publish(new DeadLetterResponder.FailedLoad(new EntityName("ledger", "unread"), cause));
         SYSTEM.deadLetters().tell(waiting, ActorRef.noSender());
 
         assertThat(direct.thenApply(outcome -> ((NotServing) outcome).reason()))
                 .succeedsWithin(SOON)
-                .isEqualTo("the entity could not be read from the store");
+                .isEqualTo("the entity could not be read from the store" + reason);
     }
 
     @Test

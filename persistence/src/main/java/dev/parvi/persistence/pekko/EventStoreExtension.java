@@ -8,6 +8,7 @@ import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -159,7 +160,7 @@ public final class EventStoreExtension implements Extension {
     private static NotServing toNotServing(Throwable failure) {
         if (GeneratedKeySearch.TOO_OLD.equals(failure)) return GeneratedKeySearch.TOO_OLD;
         LOG.warn("An earlier outcome could not be read from the store: {}", failure.toString());
-        return new NotServing("the lookup of an earlier outcome failed", failure);
+        return ShownReason.forClient("the lookup of an earlier outcome failed", failure);
     }
 
     private static final class Id extends AbstractExtensionId<EventStoreExtension> {

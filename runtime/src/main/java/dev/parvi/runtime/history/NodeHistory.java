@@ -20,6 +20,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.keys.WebhookKeys;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -357,7 +358,7 @@ public final class NodeHistory implements EntityHistory {
         // The message of the store contains the name of its file or server, which clients must not see.
         if (cause instanceof NotServing) {
             LOG.warn("the store was not read: {}", cause.toString());
-            return new NotServing("the store was not read", cause);
+            return ShownReason.forClient("the store was not read", cause);
         }
         if (cause instanceof LostCursor)
             return Rejection.ofField(

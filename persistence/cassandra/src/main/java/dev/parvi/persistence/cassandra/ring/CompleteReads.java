@@ -14,6 +14,7 @@ import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.OverlappingQuorums;
@@ -105,6 +106,16 @@ public final class CompleteReads implements OverlappingQuorums {
         return session.executeAsync(statement).toCompletableFuture();
     }
 
+    /** Only the whole view shows that a further server is a leftover row. */
+    private CompletableFuture<RingSource.View> viewOf(Node server) {
+        return watch.source()
+                .shortView(server)
+                .thenCompose(
+                        view -> view.layout().topology().equals(known().record().topology())
+                                ? CompletableFuture.completedFuture(view)
+                                : watch.source().view(server));
+    }
+
     private static OptionalLong tokenOf(Statement<?> read) {
         var key = read.getRoutingKey();
         var token = key == null ? read.getRoutingToken() : TOKENS.hash(key);
@@ -179,7 +190,7 @@ public final class CompleteReads implements OverlappingQuorums {
             if (!(cause instanceof AllNodesFailedException || cause instanceof UnavailableException))
                 return CompletableFuture.failedFuture(failure);
             if (token.isEmpty() || number == ATTEMPTS_MAX || isFinal)
-                return CompletableFuture.failedFuture(new NotServing(ring.refusal(range), cause));
+                return CompletableFuture.failedFuture(ShownReason.refusal(ring.refusal(range), cause));
             return watch.look().thenCompose(next -> repeat(next.unverified()));
         }
 
@@ -194,7 +205,7 @@ public final class CompleteReads implements OverlappingQuorums {
                             return ask(
                                     coordinator,
                                     views,
-                                    watch.source()::shortView,
+                                    CompleteReads.this::viewOf,
                                     view -> view.layout().topology().equals(topology)
                                             ? check(rows, known.unverified(view, begun, clocks.now()))
                                             : onChange());

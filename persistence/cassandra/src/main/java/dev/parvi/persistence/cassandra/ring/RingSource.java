@@ -18,7 +18,7 @@ public interface RingSource {
 
     CompletableFuture<View> view(Node server);
 
-    /** Returns the {@link #view} without the places of its layout, with less work. */
+    /** Returns the {@link #view} without the places of its layout, with less work. It can have servers that are long gone. */
     CompletableFuture<View> shortView(Node server);
 
     /** Returns a part of the {@link #shortView}, with still less work. */

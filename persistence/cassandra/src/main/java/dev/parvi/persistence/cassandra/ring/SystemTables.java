@@ -9,7 +9,6 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
-import dev.parvi.core.ownership.MembershipHost.View;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
@@ -124,7 +123,7 @@ public final class SystemTables implements RingSource {
                     for (var peer : peers) {
                         var id = peer.getUuid("host_id");
                         var datacenter = peer.getString("data_center");
-                        if (id == null || datacenter == null) continue;
+                        if (id == null || datacenter == null || isLeftOver(peer, now)) continue;
                         var isLocal = datacenter.equals(server.getDatacenter());
                         // A server with a new address has two rows for a moment.
                         if (isLocal) news.merge(id, age(peer, now), BinaryOperator.minBy(Duration::compareTo));
@@ -137,6 +136,13 @@ public final class SystemTables implements RingSource {
                                     stopped -> new View(layout, now, found.getLong("altered") / 1_000, news, stopped));
                 })
                 .thenCompose(view -> view);
+    }
+
+    /** Gossip about a server that has just been replaced or removed can bring its row back for good, without tokens. */
+    private static boolean isLeftOver(Row peer, long nowMillis) {
+        return peer.getColumnDefinitions().contains("tokens")
+                && peer.isNull("tokens")
+                && age(peer, nowMillis).compareTo(TOKENS_MAX) >= 0;
     }
 
     private static Duration age(Row peer, long nowMillis) {
@@ -168,9 +174,9 @@ public final class SystemTables implements RingSource {
             var id = peer.getUuid("host_id");
             if (id == null
                     || peer.isNull("data_center")
+                    || isLeftOver(peer, view.nowMillis())
                     || !view.layout().topology().servers().contains(id)) continue;
-            if (peer.isNull("tokens") && age(peer, view.nowMillis()).compareTo(TOKENS_MAX) < 0)
-                throw new NotServing("Cassandra's ring is changing at this moment");
+            if (peer.isNull("tokens")) throw new NotServing("Cassandra's ring is changing at this moment");
             rows.putIfAbsent(id, peer);
         }
         var isMurmur = String.valueOf(local.getString("partitioner")).endsWith("Murmur3Partitioner");

@@ -5,7 +5,9 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import dev.parvi.entity.util.ShownReason;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -59,6 +61,7 @@ final class RackedRingIT {
         var third = ring.servers().get(2);
         var rack = ring.servers().subList(2, 4);
         assertSameReplicasAsTheDriver();
+        leaveRowOfGoneServer();
         try (var running = open()) {
             appendToAll(running);
             rack.forEach(RackedRing.Server::refuseClients);
@@ -130,6 +133,22 @@ final class RackedRingIT {
         }
     }
 
+    /** One of the two servers that outlast the rack gets it, so that there is no majority against it. */
+    private void leaveRowOfGoneServer() {
+        var url = ring.url(KEYSPACE);
+        try (var connection = CassandraConnection.open(url, "url", OneNode.config(url))) {
+            var session = connection.session();
+            var first = session.getMetadata().getNodes().values().stream()
+                    .filter(server -> "a".equals(server.getRack()))
+                    .findAny()
+                    .orElseThrow();
+            session.execute(SimpleStatement.newInstance(
+                            "INSERT INTO system.peers_v2 (peer, peer_port, host_id, data_center, rack)"
+                                    + " VALUES ('127.0.0.99', 1, uuid(), 'east', 'c') USING TIMESTAMP 1")
+                    .setNode(first));
+        }
+    }
+
     private EventStore open() {
         return OneNode.open(ring.url(KEYSPACE), "cassandra.request-timeout = 10s");
     }
@@ -157,7 +176,7 @@ final class RackedRingIT {
                 if (found != head)
                     throw new IllegalStateException("a/" + n + " has " + found + " of " + head + " events");
             } catch (CompletionException failure) {
-                failures.add(String.valueOf(failure.getMessage()));
+                failures.add(ShownReason.forClient("refused", failure).reason());
             }
         }
         return failures;
