@@ -45,7 +45,6 @@ public final class Cql {
     private final PreparedStatement findEvents;
     private final PreparedStatement findAdded;
     private final PreparedStatement findFeedEvents;
-    private final PreparedStatement findEpochsOfEvents;
     private final PreparedStatement findKeys;
     private final PreparedStatement deleteEvents;
     private final PreparedStatement deleteKeys;
@@ -84,7 +83,6 @@ public final class Cql {
                 + " AND kind = 0 AND number >= ? AND number <= ?");
         findFeedEvents = session.prepare("SELECT " + EVENT + ", WRITETIME(record) AS time, " + TAIL + " FROM " + event
                 + PARTITION + " AND kind = 0 AND number >= ? LIMIT ?");
-        findEpochsOfEvents = session.prepare("SELECT number, epoch FROM " + event + PARTITION + " AND kind = 0");
         findKeys = session.prepare("SELECT revision FROM " + event + PARTITION + " AND kind = 1 AND number IN ?");
         deleteEvents = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 0 AND number <= ?");
         deleteKeys = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 1");
@@ -280,8 +278,8 @@ public final class Cql {
         return quorum(findPartitions.bind(place, end, max)).setPageSize(max);
     }
 
-    Statement<?> findEpochsOfEvents(String entity, long bucket) {
-        return quorum(findEpochsOfEvents.bind(entity, bucket));
+    Statement<?> findEvents(String entity, long bucket) {
+        return quorum(findEvents.bind(entity, bucket, 0L, Long.MAX_VALUE));
     }
 
     Statement<?> findEvents(String entity, long bucket, long from, long to, int pageSize) {

@@ -72,7 +72,7 @@ public final class RestoredFeed {
 
     /** Goes back to the partition that has an older event. */
     private CompletableFuture<Void> complete(String entity, long bucket) {
-        return requests.sendForAll(cql.findEpochsOfEvents(entity, bucket)).thenCompose(rows -> {
+        return requests.sendForAll(cql.findEvents(entity, bucket)).thenCompose(rows -> {
             var firstRevisions = new TreeMap<Long, Long>();
             rows.forEach(row -> firstRevisions.merge(row.getLong("epoch"), row.getLong("number"), Math::min));
             var isLast = bucket == 0 || !firstRevisions.headMap(firstEpoch).isEmpty();
