@@ -18,9 +18,10 @@ record RingRecord(Layout layout, Map<UUID, Long> disks, TokenMap<Move> moves, lo
     /** A repair adds one to the version, so a change wins against all repairs of an earlier ring. */
     private static final long VERSIONS_OF_A_CHANGE = 1_000_000;
 
-    /** Returns the record for a ring that is seen for the first time. */
-    static RingRecord first(RingSource.View view, List<RingSource.Identity> servers) {
-        return of(view.layout(), Move.NONE, latestMillis(view, servers), view.nowMillis() * 1_000);
+    /** Returns the record for a ring that is seen for the first time. Only a new keyspace has no unknown past. */
+    static RingRecord first(RingSource.View view, List<RingSource.Identity> servers, boolean isNew) {
+        var since = latestMillis(view, servers);
+        return of(view.layout(), isNew ? Move.NONE : Move.settled(since), since, view.nowMillis() * 1_000);
     }
 
     static RingRecord unknown(Layout layout) {

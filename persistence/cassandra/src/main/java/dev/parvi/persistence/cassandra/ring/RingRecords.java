@@ -33,6 +33,8 @@ public final class RingRecords {
     private final PreparedStatement find;
     private final PreparedStatement set;
 
+    private volatile boolean isNew;
+
     public RingRecords(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
         this.session = session;
         this.keyspace = keyspace;
@@ -55,7 +57,7 @@ public final class RingRecords {
     CompletableFuture<Optional<RingRecord>> readFirst() {
         var unknown = RingRecord.unknown(Layout.of(new Topology("", Set.of())));
         return find(SUMMARY, ConsistencyLevel.ALL)
-                .thenApply(row -> row.flatMap(RingRecords::parse))
+                .thenApply(row -> row.flatMap(this::parse))
                 .exceptionallyCompose(failure ->
                         find(SUMMARY, quorum).thenApply(row -> row.isEmpty() ? Optional.of(unknown) : parse(row.get())))
                 .thenCompose(summary -> withDetails(summary, 0));
@@ -67,7 +69,7 @@ public final class RingRecords {
 
     /** May return an older record than before, or none. Only a record that is newer than the known one has its details. */
     CompletableFuture<Optional<RingRecord>> read(RingRecord known) {
-        return find(SUMMARY, quorum).thenCompose(row -> withDetails(row.flatMap(RingRecords::parse), known.version()));
+        return find(SUMMARY, quorum).thenCompose(row -> withDetails(row.flatMap(this::parse), known.version()));
     }
 
     private CompletableFuture<Optional<RingRecord>> withDetails(Optional<RingRecord> summary, long knownVersion) {
@@ -112,7 +114,7 @@ public final class RingRecords {
                         .values()
                         .allMatch(
                                 move -> !move.isPending() || !move.newReplicas().isEmpty());
-        return "With all servers up, run nodetool repair --full "
+        return "With all replicas up, run nodetool repair --full "
                 + (isOfOneServer
                         ? keyspace + " on the server " + changed.layout().describe(newReplicas)
                         : "-pr " + keyspace + " on every server")
@@ -126,7 +128,13 @@ public final class RingRecords {
                 .substring(0, 8);
     }
 
-    private static Optional<RingRecord> parse(Row row) {
+    /** Returns whether the last read has found the mark of a new keyspace. */
+    boolean isNew() {
+        return isNew;
+    }
+
+    private Optional<RingRecord> parse(Row row) {
+        isNew = NEW.equals(row.getString("value"));
         return Optional.ofNullable(row.getString("value"))
                 .filter(text -> !text.equals(NEW))
                 .map(text -> RecordTexts.parseSummary(text, row.getLong("version")));

@@ -133,11 +133,12 @@ public final class RingWatch {
 
     private CompletableFuture<RingRecord> decide(
             Optional<RingRecord> before, RingSource.View view, List<RingSource.Identity> servers) {
-        if (before.isEmpty()) return CompletableFuture.completedFuture(RingRecord.first(view, servers));
+        if (before.isEmpty())
+            return CompletableFuture.completedFuture(RingRecord.first(view, servers, records.isNew()));
         if (before.get().isUnknown()) {
             var unknown = RingRecord.unknown(view.layout());
             return records.isConfirmed(unknown)
-                    .thenApply(isConfirmed -> isConfirmed ? RingRecord.first(view, servers) : unknown);
+                    .thenApply(isConfirmed -> isConfirmed ? RingRecord.first(view, servers, false) : unknown);
         }
         var last = known;
         var now = host.clocks().now();

@@ -19,7 +19,7 @@ final class RingRecordTest {
     private static final String SERVERS = A + "," + B + "," + C + "," + D;
     private static final String REPLICATION = "{east, 1=3}";
 
-    private final RingRecord first = RingRecord.first(view(1_000, D, "rack c"), List.of());
+    private final RingRecord first = RingRecord.first(view(1_000, D, "rack c"), List.of(), true);
 
     @Test
     void a_record_is_read_as_it_was_written() {
