@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.util.Futures;
@@ -219,7 +220,9 @@ final class CassandraStore implements EventStore {
     }
 
     private static UnusableStore unusable(DriverException failure) {
-        return new UnusableStore("a request to Cassandra failed during startup: " + failure.getMessage(), failure);
+        var advice = failure instanceof DriverTimeoutException ? ". Check that all servers are up, and try again" : "";
+        return new UnusableStore(
+                "a request to Cassandra failed during startup: " + failure.getMessage() + advice, failure);
     }
 
     @Override

@@ -183,7 +183,10 @@ public final class RingRisks {
 
     Risk replication() {
         var replicas = replicas();
-        var servers = voters().size();
+        var servers = voters().stream()
+                .filter(server ->
+                        replicas(key -> key.equals("replication_factor") || key.equals(server.getDatacenter())) > 0)
+                .count();
         return Math.min(replicas, servers) >= REPLICAS
                 ? RiskKind.SINGLE_COPY.absent("the keyspace has " + replicas + " replicas")
                 : RiskKind.SINGLE_COPY.found(

@@ -119,7 +119,8 @@ public final class PromoteCommand extends StoreTask {
                                         + Passwords.maskedValue(source));
             var since = promotion.force();
             out().println("The store is the primary, in a new generation."
-                    + since.map(time -> " Commands since " + time + " may be lost; parvi lost lists them.")
+                    + since.map(time -> " Commands since " + time
+                                    + " may be lost; parvi lost lists them while the old store can be read.")
                             .orElse(""));
         }
     }
