@@ -19,6 +19,7 @@ import dev.parvi.testkit.simulation.loop.EventLoop;
 import dev.parvi.testkit.simulation.loop.Network;
 import dev.parvi.testkit.simulation.store.Disk;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class Operator implements ProcessConsole {
 
     private final Set<Delivered> forced = new HashSet<>();
     private int requests;
-    private boolean mayStop;
+    private Predicate<String> mayStop = consumer -> false;
 
     Operator(ClusterHost run, Cluster cluster) {
         this.run = run;
@@ -61,7 +62,11 @@ public final class Operator implements ProcessConsole {
 
     /** Notes which consumers must wait for a reset. A position in a restored database is still good for its held events, and if it is at the beginning. */
     public void expect(Resumption resumption) {
-        mayStop = resumption != Resumption.POSITIONS;
+        // A rollback can bring back a consumer that was removed when the store was copied.
+        var removed = new ArrayList<>(run.application().consumers());
+        removed.removeAll(cluster.lastingConsumers());
+        mayStop = name -> resumption != Resumption.POSITIONS
+                || removed.stream().anyMatch(consumer -> consumer.name().equals(name));
         var imported = disk.entities().stream().map(Disk::typeOf).toList();
         for (var consumer : cluster.lastingConsumers()) {
             var stored = Workers.quarters().stream()
@@ -119,7 +124,7 @@ public final class Operator implements ProcessConsole {
             var worker = running.number();
             var position = disk.position(consumer, worker);
             if (!position.getStopped().isEmpty()) {
-                if (!mayStop)
+                if (!mayStop.test(consumer))
                     loop.fail(consumer + " is stopped, although it should have its position: " + position.getStopped());
                 var unused = reset(consumer);
                 return consumer + " is stopped";
