@@ -38,7 +38,9 @@ class InternalsTest {
 
     private static final Map<String, String> USE_THE_DRIVER = Map.ofEntries(
             entry("CassandraConnection", "loads the driver's settings, and names its policies"),
+            entry("CompleteReads", "computes the token of a read"),
             entry("LogSetup", "sets the levels of two internal loggers"),
+            entry("RingWalk", "names the token of a range that it reads"),
             entry("WholeFrames", "replaces the codec of frames"));
 
     private static final Map<String, String> MATCH_TEXT = Map.ofEntries(

@@ -1,5 +1,6 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.store.ShownReason;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
@@ -7,7 +8,6 @@ import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.ShownReason;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;

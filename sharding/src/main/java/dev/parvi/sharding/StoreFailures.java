@@ -1,10 +1,10 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.store.ShownReason;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.util.ShownReason;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
 import org.apache.pekko.persistence.RecoveryTimedOut;

@@ -4,6 +4,7 @@ import static dev.parvi.entity.LedgerCommands.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.store.ShownReason;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
@@ -12,7 +13,6 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.ShownReason;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.List;

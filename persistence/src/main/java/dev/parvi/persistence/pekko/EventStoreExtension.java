@@ -1,6 +1,7 @@
 package dev.parvi.persistence.pekko;
 
 import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.store.ShownReason;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
@@ -8,7 +9,6 @@ import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.entity.util.ShownReason;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;

@@ -37,13 +37,13 @@ import dev.parvi.persistence.cassandra.history.ConditionalWrites;
 import dev.parvi.persistence.cassandra.history.Cql;
 import dev.parvi.persistence.cassandra.history.Deletions;
 import dev.parvi.persistence.cassandra.history.EarlierAppends;
+import dev.parvi.persistence.cassandra.history.FeedCompletion;
 import dev.parvi.persistence.cassandra.history.Fences;
 import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.persistence.cassandra.history.LateAppends;
 import dev.parvi.persistence.cassandra.history.MissedAppends;
 import dev.parvi.persistence.cassandra.history.PartitionState;
 import dev.parvi.persistence.cassandra.history.Partitions;
-import dev.parvi.persistence.cassandra.history.RestoredFeed;
 import dev.parvi.persistence.cassandra.history.RingWalk;
 import dev.parvi.persistence.cassandra.history.Snapshots;
 import dev.parvi.persistence.cassandra.history.WritePermit;
@@ -95,7 +95,7 @@ final class CassandraStore implements EventStore {
     private final FeedEnd feedEnd;
     private final OwnWatermark watermark;
     private final MissedAppends missedAppends;
-    private final RestoredFeed restoredFeed;
+    private final FeedCompletion feedCompletion;
     private final Timers timers;
     private final Lists lists;
     private final AppendQueue writes;
@@ -138,7 +138,7 @@ final class CassandraStore implements EventStore {
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
-        this.restoredFeed = new RestoredFeed(requests, cql, feedCql, epochs, partitions, walk);
+        this.feedCompletion = new FeedCompletion(requests, cql, feedCql, epochs, partitions, walk);
         var entityReader =
                 new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, lateAppends);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader);
@@ -343,7 +343,7 @@ final class CassandraStore implements EventStore {
 
     @Override
     public CompletableFuture<String> completeRestoredFeed(String cursor) {
-        return reading(() -> restoredFeed.completePage(cursor));
+        return reading(() -> feedCompletion.completePage(cursor));
     }
 
     @Override

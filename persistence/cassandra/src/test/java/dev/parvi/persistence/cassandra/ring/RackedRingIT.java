@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import dev.parvi.entity.util.ShownReason;
+import dev.parvi.core.store.ShownReason;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;

@@ -1,4 +1,4 @@
-package dev.parvi.entity.util;
+package dev.parvi.core.store;
 
 import dev.parvi.entity.NotServing;
 import java.util.Objects;

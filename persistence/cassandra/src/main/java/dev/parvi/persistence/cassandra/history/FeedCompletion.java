@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  * Writes the last announcements again, from the events. Cassandra's snapshots of two tables are from different moments, so a restored event may lack
  * its announcement although a watermark vouches for it. Each goes into its own epoch, so readers get no event twice or out of order.
  */
-public final class RestoredFeed {
+public final class FeedCompletion {
     /** Epochs last a second or longer, so this covers snapshots that were taken within an hour. */
     private static final long EPOCHS = 3_600;
 
@@ -28,7 +28,7 @@ public final class RestoredFeed {
     private final RingWalk walk;
     private volatile long firstEpoch;
 
-    public RestoredFeed(
+    public FeedCompletion(
             Requests requests, Cql cql, FeedCql feedCql, Epochs epochs, Partitions partitions, RingWalk walk) {
         this.requests = requests;
         this.cql = cql;
