@@ -6,17 +6,18 @@ import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import dev.parvi.bench.peers.Processes;
 import dev.parvi.entity.util.Futures;
-import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.samples.bank.AccountEvent;
 import dev.parvi.samples.bank.Deposited;
+import dev.parvi.servers.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -30,11 +31,17 @@ import picocli.CommandLine.Option;
         name = "migration",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Copies a Pekko journal into Cassandra, and then what has changed.")
+        description = "Copies a Pekko journal into a store, and then what has changed.")
 final class MigrationBench implements Callable<Integer> {
     private static final int EVENTS = 100;
     private static final int CHANGED_ONE_IN = 100;
     private static final int NEW_EVENTS = 10;
+    private static final String JDBC_TABLES = """
+            CREATE TABLE event_journal (persistence_id text, sequence_number bigint, ordering bigserial UNIQUE, deleted boolean DEFAULT false,
+              writer text, write_timestamp bigint, adapter_manifest text, event_ser_id int, event_ser_manifest text, event_payload bytea,
+              meta_ser_id int, meta_ser_manifest text, meta_payload bytea, PRIMARY KEY (persistence_id, sequence_number));
+            CREATE TABLE event_tag (event_id bigint, tag text, PRIMARY KEY (event_id, tag))
+            """;
     private static final byte[] EVENT = AccountEvent.newBuilder()
             .setDeposited(Deposited.newBuilder().setAmount(1))
             .build()
@@ -46,30 +53,98 @@ final class MigrationBench implements Callable<Integer> {
             description = "The number of entities, each with 100 events (default: ${DEFAULT-VALUE}).")
     private int entities;
 
+    @Option(
+            names = "--journal",
+            defaultValue = "cassandra",
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Database journal = Database.CASSANDRA;
+
+    @Option(
+            names = "--store",
+            defaultValue = "cassandra",
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Database store = Database.CASSANDRA;
+
+    private enum Database {
+        CASSANDRA,
+        POSTGRES
+    }
+
+    private interface Filler {
+        /** Adds events to the first entities. */
+        void fill(int count, int after, int events) throws SQLException;
+    }
+
+    private final List<String> arguments = new ArrayList<>();
+
     private final Report report = new Report();
     private final String writer = UUID.randomUUID().toString();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException, InterruptedException, SQLException {
         var folder = Files.createTempDirectory("parvi-bench");
-        try (var ring = CassandraServers.start(1, folder.resolve("ring"), System.out::println);
-                var session = DriverWriter.session(ring)) {
-            var config = CassandraBench.config(ring, "/store");
-            JournalWriter.createTables(session, CassandraBench.STOCK, config);
-            EventStore.migrate(config);
-            pass("an empty journal", ring, folder, 0, "--live");
-            System.out.println("filling the journal");
-            fill(session, entities, 0, EVENTS);
-            var events = (long) entities * EVENTS;
-            pass("first pass", ring, folder, events, "--live");
-            pass("no change", ring, folder, events, "--live");
-            var changed = entities / CHANGED_ONE_IN;
-            fill(session, changed, EVENTS, NEW_EVENTS);
-            pass("last pass, 1 % changed", ring, folder, events + (long) changed * NEW_EVENTS);
+        var used = List.of(journal, store);
+        try (var ring = used.contains(Database.CASSANDRA)
+                        ? CassandraServers.start(1, folder.resolve("ring"), System.out::println)
+                        : null;
+                var session = ring == null ? null : DriverWriter.session(ring);
+                var postgres = used.contains(Database.POSTGRES) ? PostgresServer.startNew() : null) {
+            arguments.addAll(List.of("--entities", folder.toString(), "--set", "parvi.persistence.auto-migrate=on"));
+            Filler filler = (count, after, events) -> {};
+            if (ring != null && session != null) {
+
+                if (store == Database.CASSANDRA)
+                    arguments.addAll(List.of("--store", CassandraBench.url(ring) + "/store"));
+                if (journal == Database.CASSANDRA) {
+                    JournalWriter.createTables(session, CassandraBench.STOCK, CassandraBench.config(ring, "/store"));
+                    arguments.addAll(List.of("--from-journal", CassandraBench.url(ring) + "/pekko"));
+                    filler = (count, after, events) -> fill(session, count, after, events);
+                }
+            }
+            if (postgres != null) {
+
+                var url = postgres.url().replace("@", ":" + PostgresServer.PASSWORD + "@");
+                if (store == Database.POSTGRES) arguments.addAll(List.of("--store", url));
+                if (journal == Database.POSTGRES) {
+                    postgres.execute(JDBC_TABLES);
+                    arguments.addAll(List.of("--from-journal", url));
+                    filler = (count, after, events) -> fill(postgres, count, after, events);
+                }
+            }
+            passes(filler);
             return 0;
         } finally {
             Bench.delete(folder);
         }
+    }
+
+    private void passes(Filler filler) throws IOException, InterruptedException, SQLException {
+        pass("an empty journal", 0, "--live");
+        System.out.println("filling the journal");
+        filler.fill(entities, 0, EVENTS);
+        var events = (long) entities * EVENTS;
+        pass("first pass", events, "--live");
+        pass("no change", events, "--live");
+        var changed = entities / CHANGED_ONE_IN;
+        filler.fill(changed, EVENTS, NEW_EVENTS);
+        pass("last pass, 1 % changed", events + (long) changed * NEW_EVENTS);
+    }
+
+    /** The entities take turns, so that the rows of each are spread over the table. */
+    private void fill(PostgresServer postgres, int count, int after, int events) throws SQLException {
+        postgres.execute("""
+                INSERT INTO event_journal (persistence_id, sequence_number, writer, write_timestamp, event_ser_id, event_ser_manifest, event_payload)
+                SELECT 'a' || entity, number, '%s', %d, 2, '%s', '\\x%s'
+                FROM generate_series(%d, %d) number, generate_series(0, %d) entity ORDER BY number
+                """.formatted(
+                        writer,
+                        System.currentTimeMillis(),
+                        AccountEvent.class.getName(),
+                        HexFormat.of().formatHex(EVENT),
+                        after + 1,
+                        after + events,
+                        count - 1));
+        postgres.execute("VACUUM ANALYZE event_journal");
     }
 
     private void fill(CqlSession session, int count, int after, int events) {
@@ -91,9 +166,7 @@ final class MigrationBench implements Callable<Integer> {
                 .join();
     }
 
-    private void pass(String name, CassandraServers ring, Path folder, long events, String... options)
-            throws IOException, InterruptedException {
-        var url = CassandraBench.url(ring);
+    private void pass(String name, long events, String... options) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 Processes.JAVA,
                 "-Xmx256m",
@@ -102,18 +175,9 @@ final class MigrationBench implements Callable<Integer> {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Parvi.class.getName()));
-        command.addAll(List.of(
-                "import",
-                "--json",
-                "--from-journal",
-                url + "/pekko",
-                "--store",
-                url + "/store",
-                "--entities",
-                folder.toString()));
+        command.addAll(List.of("import", "--json"));
+        command.addAll(arguments);
         command.addAll(List.of(options));
-        var server = ring.nodes().get(0).pid();
-        var ofServer = ProcessorTime.of(server);
         var ofCommand = ProcessorTime.ofEndedChildren();
         var begun = System.nanoTime();
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -124,7 +188,6 @@ final class MigrationBench implements Callable<Integer> {
                 .with("s", (System.nanoTime() - begun) / 1e9)
                 .with(
                         "command CPU s",
-                        ProcessorTime.ofEndedChildren().minus(ofCommand).toMillis() / 1e3)
-                .with("server CPU s", ProcessorTime.of(server).minus(ofServer).toMillis() / 1e3)));
+                        ProcessorTime.ofEndedChildren().minus(ofCommand).toMillis() / 1e3)));
     }
 }

@@ -36,8 +36,20 @@ public interface EventContext extends EntityClient {
     /** Returns the revision of the entity that the event created. It grows with each event: by one, or by much more after a restore. */
     long revision();
 
-    /** Returns the time at which the event was decided, by the clock of its node. */
+    /** Returns the time at which the event was decided, by the clock of its node. An imported event has the time of the old one. */
     Instant time();
+
+    /**
+     * Returns whether the event comes from the journal of an Akka or Pekko application, whose projections have already handled it.
+     *
+     * <pre>{@code
+     * context.cancel("expiry");                // right for all events: Parvi has none of the old timers
+     * if (!context.isImported()) order(cart);  // without the condition, each old cart is ordered again
+     * }</pre>
+     */
+    default boolean isImported() {
+        return false;
+    }
 
     /** Returns the principal on whose behalf the command ran; empty if the caller was not authenticated, and for an erasing event. */
     String principal();

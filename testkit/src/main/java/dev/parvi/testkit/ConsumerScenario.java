@@ -110,6 +110,12 @@ public final class ConsumerScenario<E extends Message> {
 
     /** Delivers an event. Throws the exception of the consumer if it fails, and an {@link AssertionError} if its second delivery differs. */
     public ConsumerScenario<E> when(E event) {
+        return deliver(
+                Logs.event(event).setType(consumer.type().eventNames().get(0)).setMethod("Test"));
+    }
+
+    /** Does the same as {@link #when}, for an event from the journal of an Akka or Pekko application. */
+    public ConsumerScenario<E> whenImported(E event) {
         return deliver(Logs.event(event).setType(consumer.type().eventNames().get(0)));
     }
 

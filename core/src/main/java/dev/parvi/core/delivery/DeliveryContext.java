@@ -177,6 +177,13 @@ public final class DeliveryContext implements EventContext {
         return Instant.ofEpochMilli(stored.event().getTimeMillis());
     }
 
+    /** Each event of an entity's own type has the method of its command, unless an import has stored it. */
+    @Override
+    public boolean isImported() {
+        var event = stored.event();
+        return event.getMethod().isEmpty() && consumer.type().eventNames().contains(event.getType());
+    }
+
     @Override
     public String principal() {
         return stored.event().getPrincipal();

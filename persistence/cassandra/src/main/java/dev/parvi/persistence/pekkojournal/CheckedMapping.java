@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
 import dev.parvi.protobuf.EventRecord;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Calls the user's mapping, and refuses results that no node could serve.
@@ -38,7 +40,7 @@ public record CheckedMapping(
         }
     }
 
-    /** Returns the mapping with a code that also identifies how the journal is replayed. */
+    /** Returns the mapping with a code that also identifies how the journal is replayed, and the version of the checks. */
     CheckedMapping with(PekkoJournal journal) {
         var settings = journal.settings();
         return new CheckedMapping(
@@ -47,7 +49,7 @@ public record CheckedMapping(
                 prefix,
                 idBytesMax,
                 RecordChecksum.ofKey(
-                        code + " " + settings.filter() + " " + settings.gapFree() + " " + journal.snapshotTable()));
+                        code + " 2 " + settings.filter() + " " + settings.gapFree() + " " + journal.snapshotTable()));
     }
 
     /** Returns the entity, or an empty result if the persistence id is left out. */
@@ -61,9 +63,39 @@ public record CheckedMapping(
         return found;
     }
 
-    /** Like {@link #target}, for a persistence id that was copied to this entity. */
-    Optional<Target> targetOfCopy(String entity, String persistenceId) {
+    /** Like {@link #target}, but returns an empty result instead of a refusal. */
+    Optional<Target> validTarget(String persistenceId) {
+        try {
+            return target(persistenceId);
+        } catch (NotImported refusal) {
+            return Optional.empty();
+        }
+    }
+
+    ProjectionCheck.Scope scope() {
+        return new ProjectionCheck.Scope() {
+            @Override
+            public Optional<String> tagOf(String projection, String key) {
+                try {
+                    return call("the projection " + projection, () -> mapping.tag(projection, key));
+                } catch (NotImported failure) {
+                    throw new IllegalArgumentException(failure.getMessage(), failure);
+                }
+            }
+
+            @Override
+            public boolean moves(String persistenceId) {
+                return validTarget(persistenceId).isPresent();
+            }
+        };
+    }
+
+    /** Like {@link #target}, for a persistence id that was copied to this entity. Only a finished move may have had a mapping for other entities. */
+    Optional<Target> targetOfCopy(EventStore store, String entity, String persistenceId) {
         var target = target(persistenceId);
+        if (target.isEmpty() && StoredCopy.isOfUnfinishedMove(store, entity))
+            throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
+                    + ", which the mapping no longer gives");
         if (target.isPresent() && !target.get().persistenceId().equals(entity))
             throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
                     + ", which now becomes " + target.get().persistenceId());
@@ -78,11 +110,13 @@ public record CheckedMapping(
         return entity.type().isProcess() ? "a process cannot be imported" : "";
     }
 
-    List<JournalRecord> events(Target target, JournalEvent event) {
-        var place = "number " + event.sequenceNr() + " of the journal's " + event.persistenceId();
+    /** @param followsGap gives the events another code, so that later passes check whether a late row has filled the gap */
+    List<JournalRecord> events(Target target, JournalEvent event, boolean followsGap) {
+        var place = placeOf(event);
         if (event.payload().isEmpty() && event.serializerId() == 0)
             throw new NotImported(place + " has no payload: it was written by a release before 0.60");
-        var origin = JournalOrigin.newBuilder().setSequenceNr(event.sequenceNr());
+        var origin =
+                JournalOrigin.newBuilder().setSequenceNr(event.sequenceNr()).setCode(followsGap ? ~code : code);
         return call(
                 place,
                 () -> mapping.events(target, event).stream()
@@ -97,8 +131,10 @@ public record CheckedMapping(
     }
 
     Optional<JournalRecord> snapshotIfMapped(Target target, JournalSnapshot snapshot) {
-        var origin =
-                JournalOrigin.newBuilder().setSequenceNr(snapshot.sequenceNr()).setIsSnapshot(true);
+        var origin = JournalOrigin.newBuilder()
+                .setSequenceNr(snapshot.sequenceNr())
+                .setIsSnapshot(true)
+                .setCode(code);
         return callOptional(
                 placeOf(snapshot), () -> record(target, mapping.snapshot(target, snapshot), snapshot.time(), origin));
     }
@@ -112,7 +148,19 @@ public record CheckedMapping(
         return callOptional(placeOf(snapshot), () -> mapping.agrees(target, snapshot, state));
     }
 
-    private <T> Optional<T> callOptional(String place, Supplier<T> method) {
+    /** Returns whether the mapping implements {@link JournalMapping#oldEntity}. */
+    public boolean hasOldEntities() {
+        return Stream.of(mapping.getClass().getMethods())
+                .anyMatch(method ->
+                        method.getName().equals("oldEntity") && method.getDeclaringClass() != JournalMapping.class);
+    }
+
+    Optional<JournalMapping.OldEntity<?>> oldEntity(Target target, String persistenceId) {
+        if (!entities.containsKey(target.type())) return Optional.empty();
+        return callOptional(persistenceId, () -> mapping.oldEntity(target));
+    }
+
+    <T> Optional<T> callOptional(String place, Supplier<T> method) {
         return call(place, () -> {
             try {
                 return Optional.of(method.get());
@@ -120,6 +168,10 @@ public record CheckedMapping(
                 return Optional.empty();
             }
         });
+    }
+
+    static String placeOf(JournalEvent event) {
+        return "number " + event.sequenceNr() + " of the journal's " + event.persistenceId();
     }
 
     static String placeOf(JournalSnapshot snapshot) {
@@ -134,7 +186,7 @@ public record CheckedMapping(
         return JournalRecord.newBuilder()
                 .setEvent(event)
                 .setTimestamp(time.toEpochMilli())
-                .setOrigin(origin.setCode(code))
+                .setOrigin(origin)
                 .build();
     }
 
@@ -165,7 +217,7 @@ public record CheckedMapping(
     }
 
     /** Scala and Kotlin throw checked exceptions without declaring them, and errors for code that is not written yet. */
-    private <T> T call(String place, Supplier<T> method) {
+    <T> T call(String place, Supplier<T> method) {
         try (var ignored = ContextLoader.of(mapping.getClass())) {
             return Objects.requireNonNull(method.get(), "it returned null");
         } catch (OutOfMemoryError fatal) {

@@ -3,8 +3,6 @@ package dev.parvi.persistence.pekkojournal;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventLog;
-import dev.parvi.persistence.EventLog.Append;
-import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.protobuf.JournalRecord;
 import dev.parvi.protobuf.SnapshotEnvelope;
@@ -13,10 +11,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** Appends the missing events of one entity in batches. The events for one row of the journal are stored together, so a pass can end at any time. */
-final class EntityImport {
+final class EntityImport implements MissingEvents.Listener {
     private static final int BATCH_EVENTS = 100;
     private static final long BATCH_BYTES = 256 << 10;
 
@@ -27,16 +25,27 @@ final class EntityImport {
     private final StoredCopy copy;
     private final String persistenceId;
     private final EntitySnapshots snapshots;
-    private final Consumer<List<JournalRecord>> beforeAppend;
+    private final ToLongFunction<List<JournalRecord>> beforeAppend;
+    private final EventClasses rows;
     private final ImportedState state;
     private final List<JournalRecord> batch = new ArrayList<>();
     private long batchBytes;
     private long head;
+    private boolean isChecked;
 
     /** The revision of the entity's snapshot; negative until the state is loaded. */
     private long snapshotRevision = -1;
 
-    EntityImport(MissingEvents missing, EntitySnapshots snapshots, Consumer<List<JournalRecord>> beforeAppend) {
+    /**
+     * @param rows counts the rows that are mapped
+     * @param beforeAppend returns the number of the move
+     */
+    EntityImport(
+            MissingEvents missing,
+            EntitySnapshots snapshots,
+            EventClasses rows,
+            ToLongFunction<List<JournalRecord>> beforeAppend) {
+        this.rows = rows;
         this.missing = missing;
         this.copy = missing.copy();
         this.persistenceId = missing.history().persistenceId();
@@ -46,44 +55,53 @@ final class EntityImport {
         this.head = copy.imported();
     }
 
-    /** Returns the number of imported events that the entity has afterwards. */
-    long run() {
+    /** @param acceptsDifference whether the last events are also stored if the state differs. Otherwise, a corrected mapping can often still be used */
+    EntityImport run(boolean acceptsDifference) {
         var history = missing.history();
-        var needsCheck = copy.imported() > 0 && !copy.isServed() && history.missingTo() > 0;
-        var newest = needsCheck
+        var newest = missing.hasDeletedEventsInCopy()
                 ? history.snapshots().newestUpTo(persistenceId, Long.MAX_VALUE)
                 : Optional.<JournalSnapshot>empty();
-        missing.forEach(this::add);
+        var last = missing.forEach(this);
+        if (acceptsDifference) flush();
+        isChecked = !copy.isServed()
+                && new LastState(history, missing.mapping(), missing.target()).check(last, () -> loaded().state());
         flush();
-        newest.filter(found -> found.sequenceNr() >= history.missingTo()).ifPresent(this::requireAgreement);
-        if (snapshotRevision >= 0 && head - snapshotRevision >= SNAPSHOT_EVENTS)
+        if (!isChecked)
+            newest.filter(found -> found.sequenceNr() >= history.missingTo()).ifPresent(this::requireAgreement);
+        if (head > copy.imported() && head - snapshotRevision >= SNAPSHOT_EVENTS)
             state.snapshot().ifPresent(this::save);
+        return this;
+    }
+
+    /** Returns the number of imported events that the entity has. */
+    long head() {
         return head;
     }
 
-    /** Deleted rows cannot be mapped again. Only a snapshot shows whether a second writer or an earlier mapping has made their copy wrong. */
-    private void requireAgreement(JournalSnapshot snapshot) {
-        var mapping = missing.mapping();
-        var target = missing.target();
-        if (mapping.entities().isEmpty()) return;
-        var then = new ImportedState(mapping, target, persistenceId);
-        then.load(StoredCopy.of(copy.store(), target, persistenceId), snapshots, snapshot.sequenceNr());
-        boolean agrees = mapping.agrees(target, snapshot, then.state())
-                .or(() -> mapping.snapshotIfMapped(target, snapshot)
-                        .map(event -> then.afterOnly(event).equals(then.state())))
-                .orElse(true);
-        if (!agrees)
-            throw new NotImported(copy.entity() + " differs from " + CheckedMapping.placeOf(snapshot)
-                    + ": a second writer has changed events that are deleted now, or a mapping was wrong");
+    /** Returns whether the last state was found to agree with the old entity. */
+    boolean isChecked() {
+        return isChecked;
     }
 
-    private void add(List<JournalRecord> ofRow) {
-        var number = ofRow.get(0).getOrigin().getSequenceNr();
-        if (copy.isServed())
-            throw new NotImported("a node has changed " + copy.entity() + ", which lacks number " + number
-                    + " of the journal's " + persistenceId + ": both systems have accepted commands");
+    private void requireAgreement(JournalSnapshot snapshot) {
+        var then = new ImportedState(missing.mapping(), missing.target(), persistenceId);
+        then.load(StoredCopy.of(copy.store(), missing.target(), persistenceId), snapshots, snapshot.sequenceNr());
+        missing.requireAgreement(snapshot, then.state());
+    }
+
+    private ImportedState loaded() {
         if (snapshotRevision < 0) snapshotRevision = state.load(copy, snapshots, Long.MAX_VALUE);
-        ofRow.forEach(state::apply);
+        return state;
+    }
+
+    @Override
+    public void onRow(JournalEvent row, boolean isDropped) {
+        rows.add(row, isDropped);
+    }
+
+    @Override
+    public void onMissing(List<JournalRecord> ofRow) {
+        ofRow.forEach(loaded()::apply);
         var bytes = ofRow.stream().mapToLong(JournalRecord::getSerializedSize).sum();
         var limits = copy.store().appendLimits();
         if (batch.size() + ofRow.size() > Math.min(BATCH_EVENTS, limits.recordsMax())
@@ -94,23 +112,23 @@ final class EntityImport {
 
     private void flush() {
         if (batch.isEmpty()) return;
-        var records = batch.stream()
-                .map(record -> new Record(record.toByteString(), ""))
-                .toList();
-        var append = new Append(copy.entity(), head, StoredCopy.WRITER + persistenceId, records);
-        var limits = copy.store().appendLimits();
-        if (append.sizeBytes() > limits.bytesMax() || records.size() > limits.recordsMax())
-            throw new NotImported("number " + batch.get(0).getOrigin().getSequenceNr() + " of the journal's "
-                    + persistenceId + " becomes " + records.size() + " events of " + append.sizeBytes()
-                    + " bytes, but the store accepts " + limits.recordsMax() + " events and " + limits.bytesMax()
-                    + " bytes at once");
-        beforeAppend.accept(batch);
+        var first = copy.appendOf(head, persistenceId, batch);
+        var move = beforeAppend.applyAsLong(batch);
+        var append = move == 0 ? first : copy.appendOf(head, persistenceId, withMove(move));
         if (!(StoreRetries.get(() -> copy.store().append(append)) instanceof EventLog.Appended))
             throw new NotImported("another writer has appended events to " + copy.entity()
                     + " during the import of the journal's " + persistenceId);
         head = append.lastRevision();
         batch.clear();
         batchBytes = 0;
+    }
+
+    private List<JournalRecord> withMove(long move) {
+        return batch.stream()
+                .map(record -> record.toBuilder()
+                        .setOrigin(record.getOrigin().toBuilder().setMove(move))
+                        .build())
+                .toList();
     }
 
     private void save(SnapshotRecord snapshot) {

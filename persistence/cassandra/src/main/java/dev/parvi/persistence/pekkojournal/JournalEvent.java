@@ -8,7 +8,7 @@ import java.util.UUID;
 /**
  * One row of the journal.
  *
- * @param timestamp the time-based UUID that the writer assigned to the write
+ * @param timestamp the time-based UUID that the writer assigned to the write. In a JDBC journal, it consists of the time and the ordering
  * @param writer the incarnation of the persistent actor that wrote the event
  * @param serializerId the id of the Pekko serializer of the payload
  * @param manifest additional data for that serializer, often a class name
@@ -63,6 +63,18 @@ public record JournalEvent(
 
     /** Returns the time of the write by the writer's clock, in milliseconds. */
     public Instant time() {
-        return Instant.ofEpochMilli(Math.floorDiv(timestamp.timestamp() - TICKS_AT_EPOCH, TICKS_A_MILLISECOND));
+        return Instant.ofEpochMilli(millisOf(timestamp.timestamp()));
+    }
+
+    static long millisOf(long ticks) {
+        return Math.floorDiv(ticks - TICKS_AT_EPOCH, TICKS_A_MILLISECOND);
+    }
+
+    static UUID timestampOf(long millis, long ordering) {
+        var ticks = millis * TICKS_A_MILLISECOND + TICKS_AT_EPOCH;
+        // The low, middle and high part of the time, with version 1. The highest bit of the rest is the variant.
+        return new UUID(
+                ticks << 32 | (ticks >>> 16 & 0xFFFF0000L) | 0x1000 | (ticks >>> 48 & 0xFFF),
+                Long.MIN_VALUE | ordering);
     }
 }

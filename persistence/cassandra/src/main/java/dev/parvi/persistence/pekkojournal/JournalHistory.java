@@ -78,8 +78,10 @@ final class JournalHistory {
         return first > 0;
     }
 
-    boolean hasEventsAfter(long sequenceNr) {
-        return hasEvents() && tables.firstAfter(highest, sequenceNr) > 0;
+    /** Returns whether the application has stored rows after this number, or deleted some, since the history was found. */
+    boolean hasGrownBeyond(long sequenceNr) {
+        var now = of(tables, settings, persistenceId());
+        return now.deletedTo != deletedTo || tables.firstAfter(now.highest, sequenceNr) > 0;
     }
 
     boolean isInOnePartition() {
@@ -172,8 +174,7 @@ final class JournalHistory {
     private final class Surveyor implements PluginReplay.Sink {
         private final long wanted;
         private String obstacle = hole;
-        /** If gaps are allowed, a late row may have filled one. */
-        private boolean isPlain = settings.gapFree();
+        private boolean isPlain = true;
 
         private long millis;
         private long last;
@@ -193,6 +194,7 @@ final class JournalHistory {
 
         @Override
         public void onGap(long from, long to) {
+            isPlain = false;
             if (settings.gapFree() && obstacle.isEmpty()) obstacle = missing(from, to);
         }
     }

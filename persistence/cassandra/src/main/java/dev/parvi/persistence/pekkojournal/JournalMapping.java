@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a Pekko journal to Parvi: persistence ids to entities, and stored payloads to events. Users implement it in a public class with a
@@ -45,7 +46,23 @@ public interface JournalMapping {
         return false;
     }
 
-    /** Returns whether a snapshot of the old application agrees with the entity's state after the same events. */
+    /** Returns the old application's code for this entity. Passes and comparisons then check the last state of the entity. */
+    default OldEntity<?> oldEntity(Target entity) {
+        throw new CheckedMapping.MissingMethod("oldEntity");
+    }
+
+    /**
+     * Returns the tag that a projection of the old application reads under this key, or an empty result if the projection need not finish before the
+     * move.
+     */
+    default Optional<String> tag(String projection, String key) {
+        return Optional.of(key);
+    }
+
+    /**
+     * Returns whether a snapshot of the old application agrees with the entity's state after the same events. This checks no later event, so prefer {@link
+     * #oldEntity}.
+     */
     default boolean agrees(Target entity, JournalSnapshot stored, Message state) {
         throw new CheckedMapping.MissingMethod("agrees");
     }
@@ -75,6 +92,27 @@ public interface JournalMapping {
                                 + found.stream()
                                         .map(each -> each.type().getName())
                                         .toList());
+    }
+
+    /**
+     * Computes the state that the old application has for one entity.
+     *
+     * @param <S> that state. It may be mutable
+     */
+    interface OldEntity<S extends @Nullable Object> {
+        /** Returns the state before the first event. */
+        S empty();
+
+        /** Returns the state in a snapshot. Without this method, entities that have snapshots are compared only by {@link JournalMapping#agrees}. */
+        default S restore(JournalSnapshot stored) {
+            throw new CheckedMapping.MissingMethod("restore");
+        }
+
+        /** Returns the state after this event. Call the application's own event handler. */
+        S apply(S old, JournalEvent stored);
+
+        /** Returns whether both states mean the same. A field that this method ignores is not checked. */
+        boolean agrees(S old, Message state);
     }
 
     /**

@@ -1,32 +1,13 @@
 package dev.parvi.persistence.pekkojournal;
 
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import com.datastax.oss.driver.api.core.cql.ResultSet;
 import dev.parvi.persistence.pekkojournal.JournalTables.PartitionKey;
 import dev.parvi.protobuf.JournalRange;
 import dev.parvi.protobuf.JournalRange.Table;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** Lists the partitions in a range of tokens of the plugin's tables. */
-final class JournalScan {
-    /** A page may have to skip large partitions. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    private static final int PAGE_PARTITIONS = 1_000;
-    private static final int PAGE_KEYS = 5_000;
-    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
-
-    private final CqlSession session;
-    private final Map<Table, PreparedStatement> partitions = new EnumMap<>(Table.class);
-    private final PreparedStatement keys;
-
+/** Lists the partitions of a journal's tables, range by range. */
+interface JournalScan {
     /**
      * A partition of one of the tables.
      *
@@ -35,67 +16,19 @@ final class JournalScan {
      */
     record Found(Table table, PartitionKey key, long content, long last) {}
 
-    JournalScan(CqlSession session, String messages, Optional<String> metadata, Optional<String> snapshots) {
-        this.session = session;
-        var key = "persistence_id, partition_nr";
-        keys = session.prepare(select(key + ", sequence_nr, timestamp", messages, key));
-        partitions.put(Table.MESSAGES, session.prepare(select("DISTINCT " + key, messages, key)));
-        metadata.ifPresent(table -> partitions.put(
-                Table.METADATA, session.prepare(select("persistence_id, deleted_to", table, "persistence_id"))));
-        snapshots.ifPresent(table -> partitions.put(
-                Table.SNAPSHOTS, session.prepare(select("DISTINCT persistence_id", table, "persistence_id"))));
-    }
+    /** Returns ranges that cover all tables. */
+    List<JournalRange> ranges();
 
-    private static String select(String columns, String table, String key) {
-        return "SELECT " + columns + " FROM " + table + " WHERE token(" + key + ") >= ? AND token(" + key + ") <= ?";
-    }
+    /** Passes the partitions in the order of the range. */
+    void partitions(JournalRange range, Consumer<Found> onFound);
 
-    /** Passes the partitions in the order of their tokens. */
-    void partitions(JournalRange range, Consumer<Found> onFound) {
-        var table = range.getTable();
-        var statement = partitions.get(table);
-        if (statement == null) return;
-        for (var row : rows(statement, range, PAGE_PARTITIONS)) {
-            var key = new PartitionKey(String.valueOf(row.getString(0)), table == Table.MESSAGES ? row.getLong(1) : 0);
-            onFound.accept(new Found(table, key, table == Table.METADATA ? row.getLong(1) : 0, 0));
-        }
-    }
+    /**
+     * Like {@link #partitions}, but reads the key of each event, because a row can appear late at any number.
+     *
+     * @param projections also gets the tags of the events, if the {@link TagIndex} may lack some
+     */
+    void contents(JournalRange range, Consumer<Found> onFound, ProjectionCheck projections);
 
-    /** Like {@link #partitions}, but reads the key of each event, because a second writer can add a row at any number. */
-    void contents(JournalRange range, Consumer<Found> onFound) {
-        if (range.getTable() != Table.MESSAGES) {
-            partitions(range, onFound);
-            return;
-        }
-        Found open = null;
-        for (var row : rows(keys, range, PAGE_KEYS)) {
-            var time = row.getUuid(3);
-            // Tables of old releases have a static column, and so rows without an event.
-            if (time == null) continue;
-            var key = new PartitionKey(String.valueOf(row.getString(0)), row.getLong(1));
-            var content = 0L;
-            if (open != null && open.key().equals(key)) content = open.content();
-            else if (open != null) onFound.accept(open);
-            content = ((content + row.getLong(2)) * MULTIPLIER + time.getMostSignificantBits()) * MULTIPLIER
-                    + time.getLeastSignificantBits();
-            open = new Found(Table.MESSAGES, key, content, row.getLong(2));
-        }
-        if (open != null) onFound.accept(open);
-    }
-
-    long tokenOf(Found found) {
-        var tokens = session.getMetadata().getTokenMap().orElseThrow();
-        var id = ByteBuffer.wrap(found.key().persistenceId().getBytes(StandardCharsets.UTF_8));
-        var number = ByteBuffer.allocate(Long.BYTES).putLong(0, found.key().number());
-        return Long.parseLong(
-                tokens.format(found.table() == Table.MESSAGES ? tokens.newToken(id, number) : tokens.newToken(id)));
-    }
-
-    private ResultSet rows(PreparedStatement statement, JournalRange range, int pageSize) {
-        return session.execute(statement
-                .bind(range.getFirstToken(), range.getLastToken())
-                .setPageSize(pageSize)
-                .setTimeout(TIMEOUT)
-                .setIdempotent(true));
-    }
+    /** Lets the range begin with this partition, and returns the part before it. */
+    JournalRange.Builder cutBefore(JournalRange.Builder range, Found found);
 }

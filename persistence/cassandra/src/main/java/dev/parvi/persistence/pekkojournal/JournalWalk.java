@@ -3,7 +3,6 @@ package dev.parvi.persistence.pekkojournal;
 import dev.parvi.protobuf.JournalRange;
 import dev.parvi.protobuf.JournalRange.Table;
 import dev.parvi.tasks.Daemons;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -13,9 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Divides the ranges of tokens of a journal among threads. */
+/** Divides the ranges of a journal among threads. */
 final class JournalWalk {
     private static final int BITS_OF_EVENTS = 7;
     private static final int BITS_OF_OTHERS = 4;
@@ -31,22 +31,18 @@ final class JournalWalk {
         this.work = work;
     }
 
-    /** Returns ranges that cover all tables. Tokens are distributed evenly over the 64-bit numbers. */
-    static Iterator<JournalRange> wholeRing() {
-        var all = new ArrayList<JournalRange>();
-        for (var table : List.of(Table.MESSAGES, Table.METADATA, Table.SNAPSHOTS)) {
-            var bits = table == Table.MESSAGES ? BITS_OF_EVENTS : BITS_OF_OTHERS;
-            var width = 1L << (Long.SIZE - bits);
-            for (var n = 0; n < 1 << bits; n++) {
-                var first = Long.MIN_VALUE + n * width;
-                all.add(JournalRange.newBuilder()
+    /** Returns ranges of equal width that cover the 64-bit numbers, over which tokens are distributed evenly. */
+    static List<JournalRange> evenRanges(Table table) {
+        var bits = table == Table.MESSAGES ? BITS_OF_EVENTS : BITS_OF_OTHERS;
+        var width = 1L << (Long.SIZE - bits);
+        return LongStream.range(0, 1L << bits)
+                .map(n -> Long.MIN_VALUE + n * width)
+                .mapToObj(first -> JournalRange.newBuilder()
                         .setTable(table)
                         .setFirstToken(first)
                         .setLastToken(first + (width - 1))
-                        .build());
-            }
-        }
-        return all.iterator();
+                        .build())
+                .toList();
     }
 
     /**

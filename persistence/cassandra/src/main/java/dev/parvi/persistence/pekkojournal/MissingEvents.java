@@ -5,7 +5,8 @@ import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
 import dev.parvi.protobuf.JournalRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Finds the events that the copy of an entity lacks.
@@ -15,8 +16,29 @@ import java.util.function.Consumer;
  */
 record MissingEvents(JournalHistory history, CheckedMapping mapping, Target target, StoredCopy copy) {
 
-    /** Passes the events for one row of the journal at a time, in order. Throws {@link NotImported} if the copy cannot be completed. */
-    void forEach(Consumer<List<JournalRecord>> onMissing) {
+    /** Receives the events of an entity in order. */
+    interface Listener {
+        /** Receives the events for one row of the journal that the copy lacks. */
+        void onMissing(List<JournalRecord> ofRow);
+
+        /** Receives each row that is mapped. */
+        default void onRow(JournalEvent row, boolean isDropped) {}
+
+        /** Receives the events of the copy, if it is checked. */
+        default void onCopied(JournalRecord record) {}
+    }
+
+    /** Returns the last number that the copy then covers. Throws {@link NotImported} if it cannot be completed. */
+    long forEach(Listener listener) {
+        return run(true, listener);
+    }
+
+    /** Like {@link #forEach}, but always maps the whole history again. */
+    long checkAll(Listener listener) {
+        return run(false, listener);
+    }
+
+    private long run(boolean mayTrust, Listener listener) {
         var survey = history.survey(copy.reached());
         if (!survey.obstacle().isEmpty()) throw history.unreplayable(survey.obstacle());
         var missingTo = history.missingTo();
@@ -26,28 +48,62 @@ record MissingEvents(JournalHistory history, CheckedMapping mapping, Target targ
                 || missingTo > 0 && copy.last().getOrigin().getIsSnapshot()
                 || survey.millis() == copy.last().getTimestamp();
         var isSameCode = copy.last().getOrigin().getCode() == mapping.code() || copy.isServed();
-        var isTrusted = survey.isPlain() && isAtLastRow && isSameCode && !copy.lacksNumbers();
+        var isTrusted = mayTrust && survey.isPlain() && isAtLastRow && isSameCode && !copy.lacksNumbers();
         var stored = copy.after(isTrusted ? copy.imported() : 0);
-        var after = isTrusted ? Math.max(copy.reached(), missingTo) : passDeleted(stored, missingTo);
+        var after = isTrusted ? Math.max(copy.reached(), missingTo) : passDeleted(stored, missingTo, listener);
         if (copy.reached() < missingTo && snapshot.isPresent()) {
             var event = mapping.snapshot(target, snapshot.get());
             stateAfter(event);
-            onMissing.accept(List.of(event));
+            add(List.of(event), listener);
             after = snapshot.get().sequenceNr();
         }
 
+        var last = new AtomicLong(after);
+        var hasGap = new AtomicBoolean();
         history.events(after, event -> {
-            var mapped = mapping.events(target, event);
+            if (event.sequenceNr() > last.getAndSet(event.sequenceNr()) + 1) hasGap.set(true);
+            var mapped = mapping.events(target, event, hasGap.get());
+            listener.onRow(event, mapped.isEmpty());
             if (stored.hasNext()) {
-                for (var record : mapped)
-                    if (!stored.hasNext() || !isSame(stored.next(), record))
-                        throw changed(stored.revision(), event.sequenceNr());
-            } else if (!mapped.isEmpty()) onMissing.accept(mapped);
+                for (var record : mapped) {
+                    var copied = stored.hasNext() ? stored.next() : null;
+                    if (copied == null || !isSame(copied, record)) throw changed(stored.revision(), event.sequenceNr());
+                    listener.onCopied(copied);
+                }
+            } else if (!mapped.isEmpty()) add(mapped, listener);
         });
         if (stored.hasNext())
             throw new NotImported(copy.entity() + " is in the store up to revision " + copy.imported()
                     + ", but the journal's " + history.persistenceId() + " gives only " + stored.revision()
                     + " events: it has changed since the import");
+        return last.get();
+    }
+
+    private void add(List<JournalRecord> ofRow, Listener listener) {
+        if (copy.isServed())
+            throw new NotImported("a node has changed " + copy.entity() + ", which lacks number "
+                    + ofRow.get(0).getOrigin().getSequenceNr() + " of the journal's " + history.persistenceId()
+                    + ": both systems have accepted commands");
+        listener.onMissing(ofRow);
+    }
+
+    /** Deleted rows cannot be mapped again. Only a snapshot shows whether a second writer or an earlier mapping has made their copy wrong. */
+    boolean hasDeletedEventsInCopy() {
+        return copy.imported() > 0
+                && !copy.isServed()
+                && history.missingTo() > 0
+                && !mapping.entities().isEmpty();
+    }
+
+    /** @param then the state of the copy after the events of the snapshot */
+    void requireAgreement(JournalSnapshot snapshot, Message then) {
+        boolean agrees = mapping.agrees(target, snapshot, then)
+                .or(() -> mapping.snapshotIfMapped(target, snapshot)
+                        .map(event -> stateAfter(event).equals(then)))
+                .orElse(true);
+        if (!agrees)
+            throw new NotImported(copy.entity() + " differs from " + CheckedMapping.placeOf(snapshot)
+                    + ": a second writer has changed events that are deleted now, or a mapping was wrong");
     }
 
     /** Without a snapshot, the application itself applies the remaining events to an empty state. */
@@ -73,7 +129,7 @@ record MissingEvents(JournalHistory history, CheckedMapping mapping, Target targ
     }
 
     /** Passes the stored events that cannot be mapped again, and returns the number after which the others begin. */
-    private long passDeleted(StoredCopy.Pages stored, long missingTo) {
+    private long passDeleted(StoredCopy.Pages stored, long missingTo, Listener listener) {
         var after = missingTo;
         while (missingTo > 0 && stored.hasNext()) {
             var origin = stored.peek().getOrigin();
@@ -84,6 +140,7 @@ record MissingEvents(JournalHistory history, CheckedMapping mapping, Target targ
             var record = stored.next();
             after = Math.max(after, number);
             if (origin.getIsSnapshot()) requireSameState(record, stored.revision());
+            listener.onCopied(record);
         }
         return after;
     }

@@ -34,19 +34,19 @@ final class PassLog {
     private final List<Record> waiting = new ArrayList<>();
     private long head;
 
-    PassLog(EventStore store, String keyspace, String prefix) {
+    PassLog(EventStore store, String journal, String prefix) {
         this.store = store;
-        this.name = DataKind.JOURNAL_PASSES.logOf(keyspace, prefix);
+        this.name = DataKind.JOURNAL_PASSES.logOf(journal, prefix);
         this.head = StoreRetries.get(() -> store.recover(name));
         this.first = head + 1;
         this.previous =
                 head == 0 ? JournalRange.getDefaultInstance() : read(head, head).get(0);
     }
 
-    /** Returns ranges that cover the journal. */
-    Iterator<JournalRange> ranges() {
+    /** Returns ranges that cover the journal. The previous ones may be too few to occupy all threads, if the journal was nearly empty. */
+    Iterator<JournalRange> ranges(List<JournalRange> fresh) {
         var last = previous.getPassLast();
-        if (last == 0) return JournalWalk.wholeRing();
+        if (last == 0 || last - previous.getPassFirst() + 1 < fresh.size() / 4) return fresh.iterator();
         return Stream.iterate(previous.getPassFirst(), from -> from <= last, from -> from + PAGE)
                 .flatMap(from -> read(from, Math.min(last, from + PAGE - 1)).stream())
                 .iterator();

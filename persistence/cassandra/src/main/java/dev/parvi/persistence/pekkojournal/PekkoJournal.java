@@ -4,46 +4,99 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.typesafe.config.Config;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
+import dev.parvi.persistence.sql.ReadOnlyDatabase;
 import dev.parvi.protobuf.JournalRange;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
- * A journal that pekko-persistence-cassandra or Akka's plugin has written. It is only read, so its user needs only the right to SELECT. The
+ * A journal of Pekko's or Akka's plugin for Cassandra, or for JDBC on PostgreSQL. It is only read, so its user needs only the right to SELECT. The
  * application may keep writing, but later events may be missed.
  *
- * <p>Methods block, and throw {@link UnusableStore} with one sentence if the cluster does not answer.
+ * <p>Methods block, and throw {@link UnusableStore} with one sentence if the database does not answer.
  */
 public final class PekkoJournal implements AutoCloseable {
 
-    private final CassandraConnection connection;
-    private final PekkoJournalSettings settings;
-    private final JournalTables tables;
+    private static final String CASSANDRA = "cassandra:";
 
-    private PekkoJournal(CassandraConnection connection, PekkoJournalSettings settings, JournalTables tables) {
-        this.connection = connection;
-        this.settings = settings;
+    private final JournalTables tables;
+    private final PekkoJournalSettings settings;
+    private final Config config;
+
+    private PekkoJournal(JournalTables tables, Config config) {
         this.tables = tables;
+        this.settings = tables.settings();
+        this.config = config;
     }
 
     /**
-     * Connects to a journal with the settings {@code parvi.pekko-journal} and {@code parvi.persistence.cassandra}. An invalid setting
+     * Connects to a journal with the settings {@code parvi.pekko-journal}, and on Cassandra {@code parvi.persistence.cassandra}. An invalid setting
      * throws an {@link IllegalArgumentException} that names its key.
      *
-     * @param url {@code cassandra://<host>:<port>/<keyspace>}
+     * @param url {@code cassandra://<host>:<port>/<keyspace>}, or a URL of PostgreSQL
      */
     public static PekkoJournal open(String url, Config config) {
         var settings = PekkoJournalSettings.from(config);
-        var connection = CassandraConnection.open(url, "the journal's URL", config);
+        var name = "the journal's URL";
+        var signedIn = settings.access().forCassandra(config);
+        if (!url.strip().startsWith(CASSANDRA)) {
+            var session = sessionOf(url, name, settings);
+            return new PekkoJournal(closedIfFails(session::close, () -> new JdbcJournal(session, settings)), signedIn);
+        }
+        var connection = CassandraConnection.open(url, name, signedIn);
+        return new PekkoJournal(closedIfFails(connection::close, () -> CqlJournal.of(connection, settings)), signedIn);
+    }
+
+    private static JournalTables closedIfFails(Runnable close, Supplier<JournalTables> tables) {
         try {
-            var tables = guarded(() -> JournalTables.of(connection.session(), connection.keyspace(), settings));
-            return new PekkoJournal(connection, settings, tables);
+            return guarded(tables);
         } catch (UnusableStore failure) {
-            connection.close();
+            close.run();
             throw failure;
+        }
+    }
+
+    private static JdbcSession sessionOf(String url, String name, PekkoJournalSettings settings) {
+        var login = new ReadOnlyDatabase.Login(
+                settings.access().user(), settings.access().password());
+        var scheme = url.strip().replaceFirst("(?s)^((?:jdbc:|r2dbc:)?[\\w+]*:)?.*", "$1");
+        return new JdbcSession(ReadOnlyDatabase.at(url, name, login)
+                .orElseThrow(() -> new IllegalArgumentException(name
+                        + (scheme.isEmpty()
+                                ? " is not understood"
+                                : " begins with " + scheme + ", which is not supported")
+                        + ": write cassandra://<host>:<port>/<keyspace> or postgres://<host>:<port>/<database>")));
+    }
+
+    /** Finds the events that projections have not handled, while the application may run. */
+    public ProjectionReport checkProjections(Consumer<JournalProgress> onProgress) {
+        var check = projections(ProjectionCheck.Scope.ALL, true);
+        if (check.needsRows())
+            forEach(found -> {}, check, share -> onProgress.accept(new JournalProgress(0, 0, share)));
+        return guarded(check::finish);
+    }
+
+    /** Reads the offsets, so call it before the journal is read. */
+    ProjectionCheck projections(ProjectionCheck.Scope scope, boolean isLive) {
+        return guarded(() -> new ProjectionCheck(this::offsets, tables.tags(), scope, isLive));
+    }
+
+    private StoredOffsets offsets() {
+        var url = settings.access().offsets();
+        var name = "parvi.pekko-journal.offsets";
+        if (url.isEmpty()) return tables.offsets();
+        if (url.strip().startsWith(CASSANDRA)) {
+            try (var connection = CassandraConnection.open(url, name, config)) {
+                if (connection.keyspace().isEmpty()) throw new IllegalArgumentException(name + " names no keyspace");
+                return StoredOffsets.in(connection.session(), List.of(connection.keyspace()));
+            }
+        }
+        try (var session = sessionOf(url, name, settings)) {
+            return StoredOffsets.in(session, "");
         }
     }
 
@@ -100,7 +153,13 @@ public final class PekkoJournal implements AutoCloseable {
 
     /** Passes every partition of the plugin's tables to the consumer, from several threads. */
     void forEach(Consumer<JournalScan.Found> onFound, DoubleConsumer eachSecond) {
-        walk(JournalWalk.wholeRing(), range -> tables.scan().partitions(range, onFound), eachSecond);
+        walk(scan().ranges().iterator(), range -> scan().partitions(range, onFound), eachSecond);
+    }
+
+    /** Also passes the tags of all events to the check, if it needs them. */
+    void forEach(Consumer<JournalScan.Found> onFound, ProjectionCheck projections, DoubleConsumer eachSecond) {
+        if (!projections.needsRows()) forEach(onFound, eachSecond);
+        else walk(scan().ranges().iterator(), range -> scan().contents(range, onFound, projections), eachSecond);
     }
 
     void walk(Iterator<JournalRange> ranges, Consumer<JournalRange> work, DoubleConsumer eachSecond) {
@@ -126,16 +185,16 @@ public final class PekkoJournal implements AutoCloseable {
         return settings;
     }
 
-    String keyspace() {
-        return connection.keyspace();
+    String name() {
+        return tables.name();
     }
 
     @Override
     public void close() {
-        connection.close();
+        tables.close();
     }
 
-    private static <T> T guarded(Supplier<T> reading) {
+    static <T> T guarded(Supplier<T> reading) {
         try {
             return reading.get();
         } catch (DriverException noResponse) {

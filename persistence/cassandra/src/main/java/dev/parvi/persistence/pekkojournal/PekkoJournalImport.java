@@ -35,7 +35,9 @@ public final class PekkoJournalImport {
     private final LongAdder fromSnapshots = new LongAdder();
     private final LongAdder leftOut = new LongAdder();
     private final LongAdder refused = new LongAdder();
+    private final EventClasses classes = new EventClasses();
     private volatile boolean isWritten;
+    private volatile boolean acceptsRefusals;
 
     /** What happens after a pass. */
     public enum Pass {
@@ -43,7 +45,7 @@ public final class PekkoJournalImport {
         LIVE,
         /** The store opens if it is complete. */
         LAST,
-        /** The store opens although entities were refused. */
+        /** The store opens although entities were refused, or projections are behind. */
         LAST_WITH_REFUSALS
     }
 
@@ -58,6 +60,7 @@ public final class PekkoJournalImport {
      * @param isWritten whether the application has stored events during the pass
      * @param unfinished the prefixes that still need a last pass. Nodes can start if there are none
      * @param waiting the types that this pass has finished, and whose consumers will wait
+     * @param classes the rows that this pass has mapped
      */
     public record Result(
             long entities,
@@ -68,7 +71,9 @@ public final class PekkoJournalImport {
             long refused,
             boolean isWritten,
             List<String> unfinished,
-            List<String> waiting) {}
+            List<String> waiting,
+            EventClasses classes,
+            ProjectionReport projections) {}
 
     /**
      * Closes the store for nodes.
@@ -88,14 +93,16 @@ public final class PekkoJournalImport {
     /** Runs the pass. Throws {@link dev.parvi.persistence.UnusableStore} or {@link dev.parvi.core.copy.TransferFailure} if the journal or the store is unavailable. */
     public Result run(Pass pass, Consumer<JournalProgress> onProgress) {
         DoubleConsumer progress = share -> onProgress.accept(new JournalProgress(entities.sum(), stored.sum(), share));
-        var log = new PassLog(store, journal.keyspace(), mapping.prefix());
-        journal.walk(log.ranges(), range -> copy(range, log), progress);
+        acceptsRefusals = pass == Pass.LAST_WITH_REFUSALS;
+        var check = journal.projections(mapping.scope(), pass == Pass.LIVE);
+        var log = new PassLog(store, journal.name(), mapping.prefix());
+        journal.walk(log.ranges(journal.scan().ranges()), range -> copy(range, log, check), progress);
         log.complete();
-        var waiting = List.<String>of();
-        if (pass != Pass.LIVE && !isWritten) {
-            visited.forEachOther(store, unfinished.covered(), () -> progress.accept(1), this::checkUnvisited);
-            if (refused.sum() == 0 || pass == Pass.LAST_WITH_REFUSALS) waiting = unfinished.finish();
-        }
+        visited.forEachOther(store, unfinished.covered(), () -> progress.accept(1), this::checkUnvisited);
+        var projections = PekkoJournal.guarded(check::finish);
+        var isComplete = refused.sum() == 0 && !projections.isFailure();
+        var opens = pass != Pass.LIVE && !isWritten && (isComplete || acceptsRefusals);
+        var waiting = opens ? unfinished.finish() : List.<String>of();
         return new Result(
                 entities.sum(),
                 events.sum(),
@@ -105,26 +112,33 @@ public final class PekkoJournalImport {
                 refused.sum(),
                 isWritten,
                 unfinished.prefixes(),
-                waiting);
+                waiting,
+                classes,
+                projections);
     }
 
-    private void copy(JournalRange known, PassLog log) {
+    private void copy(JournalRange known, PassLog log, ProjectionCheck projections) {
         var next = known.toBuilder().clearDone();
-        journal.scan().contents(known, found -> {
-            if (next.getDoneCount()
-                    >= Math.min(RANGE_PARTITIONS, journal.settings().pageSize())) {
-                var token = journal.scan().tokenOf(found);
-                log.add(next.clone().setLastToken(token - 1));
-                next.setFirstToken(token).clearDone();
-            }
-            try {
-                var target = mapping.target(found.key().persistenceId());
-                if (target.isPresent()) copy(found, target.get(), known, next);
-                else if (found.table() == Table.MESSAGES && found.key().number() == 0) leftOut.increment();
-            } catch (NotImported refusal) {
-                if (journal.historyAt(found).isPresent()) refuse(refusal);
-            }
-        });
+        journal.scan()
+                .contents(
+                        known,
+                        found -> {
+                            if (next.getDoneCount()
+                                    >= Math.min(
+                                            RANGE_PARTITIONS, journal.settings().pageSize())) {
+                                log.add(journal.scan().cutBefore(next, found));
+                                next.clearDone();
+                            }
+                            try {
+                                var target = mapping.target(found.key().persistenceId());
+                                if (target.isPresent()) copy(found, target.get(), known, next);
+                                else if (found.table() == Table.MESSAGES
+                                        && found.key().number() == 0) leftOut.increment();
+                            } catch (NotImported refusal) {
+                                if (journal.historyAt(found).isPresent()) refuse(refusal);
+                            }
+                        },
+                        projections);
         log.add(next);
     }
 
@@ -155,35 +169,37 @@ public final class PekkoJournalImport {
 
     /** Returns the number of the entity's imported events, or an empty result if it was refused. */
     private OptionalLong complete(JournalHistory history, Target target) {
+        var rows = new EventClasses();
         try {
-            long imported = history.read(current -> {
+            var done = history.read(current -> {
+                rows.clear();
                 var missing = new MissingEvents(
                         current, mapping, target, StoredCopy.of(store, target, current.persistenceId()));
-                return new EntityImport(missing, snapshots, batch -> beforeAppend(target, batch)).run();
+                return new EntityImport(missing, snapshots, rows, batch -> beforeAppend(target, batch))
+                        .run(acceptsRefusals);
             });
-            count(target, imported);
-            return OptionalLong.of(imported);
+            classes.addAll(rows, done.isChecked());
+            count(target, done.head());
+            return OptionalLong.of(done.head());
         } catch (NotImported | DamagedRecord refusal) {
+            classes.addAll(rows, false);
             if (isStored(target)) visited.add(target);
             refuse(refusal);
             return OptionalLong.empty();
         }
     }
 
-    private void beforeAppend(Target target, List<JournalRecord> batch) {
-        unfinished.beforeAppend(target);
+    private long beforeAppend(Target target, List<JournalRecord> batch) {
+        var move = unfinished.beforeAppend(target);
         stored.add(batch.size());
         if (batch.get(0).getOrigin().getIsSnapshot()) fromSnapshots.increment();
         if (batch.get(batch.size() - 1).getTimestamp() > startMillis) isWritten = true;
+        return move;
     }
 
-    /** A finished import may have had another mapping, for other entities of the type. */
     private void checkUnvisited(String entity, String persistenceId) {
         try {
-            var target = mapping.targetOfCopy(entity, persistenceId);
-            if (target.isEmpty() && unfinished.isContinued())
-                throw new NotImported("an earlier pass has stored " + entity + " for the journal's " + persistenceId
-                        + ", which the mapping no longer gives");
+            var target = mapping.targetOfCopy(store, entity, persistenceId);
             if (target.isEmpty()) return;
             var history = journal.history(persistenceId);
             if (!history.hasEvents()) complete(history, target.get());

@@ -1,9 +1,10 @@
 package dev.parvi.persistence.pekkojournal;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.SettingsSection;
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The settings under {@code parvi.pekko-journal}. {@code reference.conf} describes them. */
@@ -15,16 +16,18 @@ record PekkoJournalSettings(
         Filter filter,
         boolean gapFree,
         int parallelism,
-        int pageSize) {
+        int pageSize,
+        Access access) {
+    private static final String WORD = "[a-zA-Z]\\w{0,62}";
     private static final SettingsSection KEYS = new SettingsSection("parvi.pekko-journal");
 
     PekkoJournalSettings {
-        for (var name : List.of(table, metadataTable))
-            KEYS.require(name.matches("[a-zA-Z]\\w{0,47}"), "table", "and metadata-table must be words");
+        KEYS.require(table.matches("(" + WORD + ")?"), "table", "must be a word");
+        KEYS.require(metadataTable.matches(WORD), "metadata-table", "must be a word");
         KEYS.require(
                 snapshotTable.matches("([a-zA-Z]\\w*\\.[a-zA-Z]\\w*)?"),
                 "snapshot-table",
-                "must have the form keyspace.table");
+                "must have the form keyspace.table or schema.table");
         KEYS.require(partitionSize >= 1, "target-partition-size", "must be at least 1");
         KEYS.require(parallelism >= 1 && parallelism <= 64, "parallelism", "must be between 1 and 64");
         KEYS.require(pageSize >= 1 && pageSize <= 100_000, "page-size", "must be between 1 and 100000");
@@ -43,7 +46,46 @@ record PekkoJournalSettings(
                         KEYS.read(config, "replay-filter.max-old-writers", Config::getInt)),
                 KEYS.read(config, "gap-free-sequence-numbers", Config::getBoolean),
                 KEYS.read(config, "parallelism", Config::getInt),
-                KEYS.read(config, "page-size", Config::getInt));
+                KEYS.read(config, "page-size", Config::getInt),
+                new Access(
+                        KEYS.read(config, "user", Config::getString),
+                        KEYS.read(config, "password", Config::getString),
+                        KEYS.read(config, "schema", Config::getString),
+                        KEYS.read(config, "tag-table", Config::getString),
+                        KEYS.read(config, "offsets", Config::getString)));
+    }
+
+    String tableOr(String usual) {
+        return table.isEmpty() ? usual : table;
+    }
+
+    /** The JDBC plugin has no partitions, and replays across missing numbers. */
+    PekkoJournalSettings forJdbc() {
+        return new PekkoJournalSettings(
+                table, metadataTable, snapshotTable, Long.MAX_VALUE / 10, filter, false, parallelism, pageSize, access);
+    }
+
+    /** Who reads the journal, and where its other parts are. An empty value means the usual one. */
+    record Access(String user, String password, String schema, String tagTable, String offsets) {
+        static final Access USUAL = new Access("", "", "", "", "");
+
+        Access {
+            KEYS.require(tagTable.matches("(" + WORD + ")?"), "tag-table", "must be a word");
+        }
+
+        /** Returns the configuration with which a connection to Cassandra signs in as this user. */
+        Config forCassandra(Config config) {
+            if (user.isEmpty()) return config;
+            return ConfigFactory.parseMap(Map.of("user", user, "password", password, "password-file", ""))
+                    .atPath("parvi.persistence.cassandra")
+                    .withFallback(config);
+        }
+
+        /** Omits what may contain a password. */
+        @Override
+        public String toString() {
+            return "Access[user=" + user + ", schema=" + schema + ", tagTable=" + tagTable + "]";
+        }
     }
 
     /** How a replay handles events of overlapping writers. */

@@ -1,13 +1,19 @@
 package dev.parvi.persistence.pekkojournal;
 
 import dev.parvi.core.copy.StoreRetries;
+import dev.parvi.core.positions.ImportMarks;
 import dev.parvi.core.store.FeedAfterImport;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.pekkojournal.JournalMapping.Target;
 import dev.parvi.protobuf.JournalRecord;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,9 +44,7 @@ record StoredCopy(EventStore store, String entity, long imported, long head, Jou
                 other = event.get().writer();
             }
         }
-        if (other.startsWith(WRITER))
-            throw new NotImported("the journal's " + persistenceId + " and " + other.substring(WRITER.length())
-                    + " both become " + entity);
+        if (other.startsWith(WRITER)) throw shared(target, persistenceId, other.substring(WRITER.length()));
         if (head > 0 && last.isEmpty())
             throw new NotImported(entity + " is in the store up to revision " + head + ", but not from an import of "
                     + persistenceId + ": it was not changed");
@@ -50,6 +54,47 @@ record StoredCopy(EventStore store, String entity, long imported, long head, Jou
                 last.map(StoredEvent::revision).orElse(0L),
                 head,
                 last.map(StoredEvents::parse).orElse(JournalRecord.getDefaultInstance()));
+    }
+
+    static NotImported shared(Target target, String persistenceId, String other) {
+        return new NotImported(
+                "the journal's " + persistenceId + " and " + other + " both become " + target.persistenceId());
+    }
+
+    /** Returns the number that the move into this type gives to its events; negative unless one is under way. */
+    static long unfinishedMove(EventStore store, String type) {
+        var state = StoreRetries.get(() -> ImportMarks.read(new StoreAdapter(store), type));
+        return state.isOpen() && !state.hasEnd() ? state.head() - 1 : -1;
+    }
+
+    static boolean isOfUnfinishedMove(EventStore store, String entity) {
+        var move = unfinishedMove(store, EntityName.parse(entity).type());
+        return StoreRetries.event(store, entity, StoreRetries.get(() -> store.head(entity)))
+                .filter(last -> StoredEvents.parse(last).getOrigin().getMove() == move)
+                .isPresent();
+    }
+
+    /** Returns whether the copy has all its events, with their numbers. */
+    boolean hasItsBeginning() {
+        return imported == 0
+                || StoreRetries.event(store, entity, 1)
+                        .filter(first -> StoredEvents.parse(first).hasOrigin())
+                        .isPresent();
+    }
+
+    /** Returns the append of these events. Throws {@link NotImported} if they are too large for the store. */
+    Append appendOf(long revision, String persistenceId, List<JournalRecord> events) {
+        var records = events.stream()
+                .map(event -> new Record(event.toByteString(), ""))
+                .toList();
+        var append = new Append(entity, revision, WRITER + persistenceId, records);
+        var limits = store.appendLimits();
+        if (append.sizeBytes() > limits.bytesMax() || records.size() > limits.recordsMax())
+            throw new NotImported("number " + events.get(0).getOrigin().getSequenceNr() + " of the journal's "
+                    + persistenceId + " becomes " + records.size() + " events of " + append.sizeBytes()
+                    + " bytes, but the store accepts " + limits.recordsMax() + " events and " + limits.bytesMax()
+                    + " bytes at once");
+        return append;
     }
 
     boolean isServed() {

@@ -20,7 +20,7 @@ final class UnfinishedImport {
     private final EventStore store;
     private final String prefix;
     private final ImportGuards guards;
-    private final boolean isContinued;
+    private final Map<String, Long> moveByType = new ConcurrentHashMap<>();
     private final Map<String, Optional<String>> behindByType = new ConcurrentHashMap<>();
     private StoredRole role;
 
@@ -30,16 +30,12 @@ final class UnfinishedImport {
         this.prefix = prefix;
         this.guards = new ImportGuards(store);
         this.role = ImportGuards.roleFor(store, SOURCE);
-        this.isContinued = !role.isPrimary();
+
         add(prefix);
     }
 
-    /** Returns whether an earlier pass has left the store closed. */
-    boolean isContinued() {
-        return isContinued;
-    }
-
-    void beforeAppend(JournalMapping.Target target) {
+    /** Returns the number of the move. */
+    long beforeAppend(JournalMapping.Target target) {
         var behind = behindByType.computeIfAbsent(
                 target.type(), type -> LateConsumers.firstOf(new StoreAdapter(store), type));
         if (behind.isPresent())
@@ -48,6 +44,7 @@ final class UnfinishedImport {
                             + " has handled all that nodes have stored: open the store with --accept-refused, and let it catch up");
         add(EntityName.prefixOf(target.type()));
         guards.beforeAppend(target.persistenceId());
+        return moveByType.computeIfAbsent(target.type(), type -> StoredCopy.unfinishedMove(store, type));
     }
 
     private synchronized void add(String unfinished) {

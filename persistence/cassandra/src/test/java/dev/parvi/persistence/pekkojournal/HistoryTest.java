@@ -53,7 +53,8 @@ class HistoryTest {
     }
 
     private PluginReplay history(Mode mode, boolean gapFree) {
-        var settings = new PekkoJournalSettings("m", "d", "", 5, new Filter(mode, 100, 10), gapFree, 1, 1);
+        var settings = new PekkoJournalSettings(
+                "m", "d", "", 5, new Filter(mode, 100, 10), gapFree, 1, 1, PekkoJournalSettings.Access.USUAL);
         return new PluginReplay(0, settings, new PluginReplay.Sink() {
             @Override
             public void onRow(JournalEvent event, Fate fate) {

@@ -15,22 +15,32 @@ class PekkoJournalSettingsTest {
     void the_defaults_are_those_of_the_stock_plugin() {
         assertThat(with(""))
                 .isEqualTo(new PekkoJournalSettings(
-                        "messages",
+                        "",
                         "metadata",
                         "",
                         500_000,
                         new Filter(Mode.REPAIR_BY_DISCARD_OLD, 100, 10),
                         true,
                         8,
-                        1_000));
+                        1_000,
+                        PekkoJournalSettings.Access.USUAL));
     }
 
     @Test
     void every_key_is_read() {
         assertThat(with("table = m, metadata-table = d, target-partition-size = 5, gap-free-sequence-numbers = off,"
-                        + "parallelism = 2, page-size = 3,"
+                        + "parallelism = 2, page-size = 3, user = u, password = p, schema = s, tag-table = t, offsets = o,"
                         + "replay-filter { mode = off, window-size = 4, max-old-writers = 6 }"))
-                .isEqualTo(new PekkoJournalSettings("m", "d", "", 5, new Filter(Mode.OFF, 4, 6), false, 2, 3));
+                .isEqualTo(new PekkoJournalSettings(
+                        "m",
+                        "d",
+                        "",
+                        5,
+                        new Filter(Mode.OFF, 4, 6),
+                        false,
+                        2,
+                        3,
+                        new PekkoJournalSettings.Access("u", "p", "s", "t", "o")));
     }
 
     @ParameterizedTest

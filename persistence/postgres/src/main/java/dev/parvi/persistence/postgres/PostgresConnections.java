@@ -1,7 +1,6 @@
 package dev.parvi.persistence.postgres;
 
 import dev.parvi.entity.text.SavedText;
-import dev.parvi.persistence.postgres.PostgresUrl.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -135,19 +134,8 @@ final class PostgresConnections {
     }
 
     private PGSimpleDataSource configured(PGSimpleDataSource source) throws SQLException {
-        source.setServerNames(url.servers().stream().map(Server::host).toArray(String[]::new));
-        source.setPortNumbers(url.servers().stream().mapToInt(Server::port).toArray());
-        source.setDatabaseName(url.database());
-        var user = url.user().isEmpty() ? settings.user() : url.user();
-        if (!user.isEmpty()) source.setUser(user);
-        var password = url.password().isEmpty() ? password() : url.password();
-        if (!password.isEmpty()) source.setPassword(password);
-        source.setApplicationName("parvi");
-        source.setTcpKeepAlive(true);
-        source.setLogServerErrorDetail(false);
         source.setConnectTimeout(seconds(settings.connectTimeout()));
-        for (var property : url.properties().entrySet()) source.setProperty(property.getKey(), property.getValue());
-        if (ClientKeySockets.appliesTo(url.properties())) source.setSslfactory(ClientKeySockets.class.getName());
+        url.applyTo(source, settings.user(), url.password().isEmpty() ? password() : "");
         return source;
     }
 
@@ -200,7 +188,7 @@ final class PostgresConnections {
     }
 
     /** Closes a connection to a standby. */
-    private static void requirePrimary(Connection connection) throws SQLException {
+    static void requirePrimary(Connection connection) throws SQLException {
         try (var query = connection.prepareStatement("SELECT 1 WHERE pg_is_in_recovery()");
                 var standby = query.executeQuery()) {
             if (standby.next()) throw new SQLException(STANDBY, NOT_ACCEPTING);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import java.net.URLDecoder;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * A URL of libpq or of JDBC. No message quotes it, because a password with characters that are not encoded may be in any part.
@@ -100,7 +102,36 @@ record PostgresUrl(
     }
 
     static IllegalArgumentException wrong(String what) {
-        return new IllegalArgumentException("parvi.persistence.store " + what);
+        return new WrongUrl(what);
+    }
+
+    /** Has the fault without the name of the store's setting. */
+    static final class WrongUrl extends IllegalArgumentException {
+        private final String fault;
+
+        WrongUrl(String fault) {
+            super("parvi.persistence.store " + fault);
+            this.fault = fault;
+        }
+
+        String fault() {
+            return fault;
+        }
+    }
+
+    /** Lets the source connect to this URL. The user and the password apply unless the URL has its own. */
+    void applyTo(PGSimpleDataSource source, String otherUser, String otherPassword) throws SQLException {
+        source.setServerNames(servers.stream().map(Server::host).toArray(String[]::new));
+        source.setPortNumbers(servers.stream().mapToInt(Server::port).toArray());
+        source.setDatabaseName(database);
+        if (!user.isEmpty() || !otherUser.isEmpty()) source.setUser(user.isEmpty() ? otherUser : user);
+        if (!password.isEmpty() || !otherPassword.isEmpty())
+            source.setPassword(password.isEmpty() ? otherPassword : password);
+        source.setApplicationName("parvi");
+        source.setTcpKeepAlive(true);
+        source.setLogServerErrorDetail(false);
+        for (var property : properties.entrySet()) source.setProperty(property.getKey(), property.getValue());
+        if (ClientKeySockets.appliesTo(properties)) source.setSslfactory(ClientKeySockets.class.getName());
     }
 
     /** Returns the URL with only its servers and its database. */

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
-import com.typesafe.config.ConfigFactory;
-import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.persistence.pekkojournal.JournalEvent;
 import dev.parvi.servers.postgres.PostgresServer;
@@ -54,7 +52,7 @@ final class MigrationScenario {
     void an_application_moves_into_postgresql_and_a_wrong_mapping_is_found() throws Exception {
         try (var servers = CassandraServers.start(1, folder.resolve("ring"), progress -> {});
                 var postgres = PostgresServer.startNew();
-                var wrong = new WalletProject(folder.resolve("wrong"), WithoutFees.class)) {
+                var wrong = new SampleProject(folder.resolve("wrong"), WithoutFees.class)) {
             move(
                     servers,
                     Map.of(
@@ -67,10 +65,10 @@ final class MigrationScenario {
 
             var journal = journalOf(servers) + " --entities entities";
             assertThat(wrong.parvi("inspect " + journal).endsWith(6))
-                    .contains("wallet/whole-1 differs from the snapshot");
-            wrong.parvi("import --from-journal " + journal).endsWith(0);
+                    .contains("wallet/whole-1 differs from the journal's");
+            wrong.parvi("import --accept-refused --from-journal " + journal).endsWith(0);
             assertThat(wrong.parvi("compare " + journal).endsWith(6))
-                    .contains("wallet/whole-1 differs from the snapshot");
+                    .contains("wallet/whole-1 differs from the journal's");
         }
     }
 
@@ -81,15 +79,13 @@ final class MigrationScenario {
     /** @param otherStore the options for a store that gets a copy before the consumers are reset */
     private void move(CassandraServers servers, Map<String, String> settings, String otherStore) throws Exception {
         var journal = journalOf(servers);
-        var store = settings.entrySet().stream()
-                .map(each -> " --set " + each.getKey() + "=" + each.getValue())
-                .collect(Collectors.joining());
+        var store = SampleProject.options(settings);
         var options = " --entities entities" + store;
         var copy = "import --from-journal " + journal + options;
         var port = TestNode.freePort();
         var management = TestNode.freePort();
         var run = "run --stop-with-parent --port " + port + " --management-port " + management + " --entities entities";
-        try (var project = new WalletProject(folder.resolve("project"), WalletMapping.class)) {
+        try (var project = new SampleProject(folder.resolve("project"), WalletMapping.class)) {
             Map<String, Long> balances;
             try (var old = OldApplication.on(servers, "pekko")) {
                 var load = CompletableFuture.runAsync(() -> load(old));
@@ -99,7 +95,8 @@ final class MigrationScenario {
                                 .endsWith(0))
                         .contains("60  entities agree");
                 project.parvi("store migrate" + store).endsWith(0);
-                kill(project.parvi(copy + " --live --set parvi.pekko-journal.parallelism=1"), settings);
+                project.parvi(copy + " --live --set parvi.pekko-journal.parallelism=1")
+                        .killAfterSome(settings, "wallet/", WALLETS);
                 project.parvi(copy + " --live").endsWith(0);
                 assertThat(project.parvi(run + store).endsWith(3)).contains("unfinished copy of a Pekko journal");
                 assertThat(project.parvi(copy).endsWith(6))
@@ -112,8 +109,8 @@ final class MigrationScenario {
             }
             assertThat(project.parvi(copy).endsWith(0))
                     .contains("Imported 61 entities", "for deleted events", "--reset end");
-            assertThat(project.parvi("compare " + journal + options).endsWith(7))
-                    .contains("60  entities agree", " 0  entities differ", "no snapshot for wallet/young");
+            assertThat(project.parvi("compare " + journal + options).endsWith(0))
+                    .contains("61  entities agree in their last state", " 0  events are not checked");
 
             var url = "http://127.0.0.1:" + port;
             var managementUrl = "http://127.0.0.1:" + management;
@@ -160,19 +157,6 @@ final class MigrationScenario {
         }
     }
 
-    /** Kills a pass as soon as it has stored something. */
-    private static void kill(WalletProject.Run pass, Map<String, String> settings) throws Exception {
-        try (var store = EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()))) {
-            await().atMost(WAIT)
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() ->
-                            store.entities("wallet/", "", 100).join().entities().size() > 2);
-            pass.process().destroyForcibly();
-            pass.endsWith(137);
-            assertThat(store.entities("wallet/", "", 100).join().entities()).hasSizeLessThan(WALLETS);
-        }
-    }
-
     private static void requireBalances(String url, String management, Map<String, Long> balances) throws Exception {
         await().atMost(WAIT)
                 .ignoreExceptions()
@@ -183,7 +167,7 @@ final class MigrationScenario {
                     .contains('"' + wallet.getValue().toString() + '"');
     }
 
-    private void choose(WalletProject project, String url, String management, Map<String, Long> balances)
+    private void choose(SampleProject project, String url, String management, Map<String, Long> balances)
             throws Exception {
         assertThat(project.parvi("consumers --node " + management).endsWith(0))
                 .contains("ledger --reset", "receipts --reset");

@@ -3,6 +3,7 @@ package dev.parvi.samples.wallets;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.postgres.PostgresServer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ final class OldApplication implements AutoCloseable {
     private final Map<String, Long> answers = new ConcurrentHashMap<>();
 
     OldApplication(Config persistence) {
-        system = ActorSystem.create("wallets", persistence.withFallback(ConfigFactory.load("old-serialization")));
+        system = ActorSystem.create("wallets", persistence.withFallback(ConfigFactory.load("old-wallets")));
     }
 
     /** Starts the application on the stock plugin. */
@@ -38,6 +39,13 @@ final class OldApplication implements AutoCloseable {
         datastax-java-driver.basic.request.timeout = 1m
         """.formatted(keyspace, addressOf(servers), servers.datacenter()))
                         .resolve());
+    }
+
+    /** Starts the application on the JDBC plugin. */
+    static OldApplication on(PostgresServer server) {
+        var application = new OldApplication(OldJdbc.config(server));
+        OldJdbc.createTables(application.system);
+        return application;
     }
 
     static String addressOf(CassandraServers servers) {

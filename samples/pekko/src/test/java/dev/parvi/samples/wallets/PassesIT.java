@@ -14,13 +14,11 @@ import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.store.StoreAdapter;
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
-import dev.parvi.persistence.pekkojournal.CheckedMapping;
 import dev.parvi.persistence.pekkojournal.JournalComparison;
 import dev.parvi.persistence.pekkojournal.JournalEvent;
 import dev.parvi.persistence.pekkojournal.JournalMapping;
@@ -35,10 +33,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,7 +55,7 @@ final class PassesIT {
     private CassandraConnection connection;
     private final WalletMapping right = new WalletMapping();
     private final List<String> refusals = new ArrayList<>();
-    private final List<JournalEvent> seen = new CopyOnWriteArrayList<>();
+    private List<JournalEvent> seen = List.of();
     private EventStore store;
     private String own = "";
 
@@ -263,8 +260,8 @@ final class PassesIT {
                 return right.agrees(entity, stored, state);
             }
         };
-        var result =
-                new JournalComparison(journal, checked(comparing), (verdict, sentence) -> {}).trial(progress -> {});
+        var result = new JournalComparison(journal, OwnWallets.checked(comparing), (verdict, sentence) -> {})
+                .trial(progress -> {});
         assertThat(List.of(result.agree(), result.notCompared())).containsExactly(0L, 1L);
     }
 
@@ -305,7 +302,7 @@ final class PassesIT {
         new ConsumerCheck(
                         store,
                         List.of(Wallet.TYPE),
-                        List.of(ConsumerCheck.describe(new WalletProject.Receipts(), false)),
+                        List.of(ConsumerCheck.describe(new SampleProject.Receipts(), false)),
                         List.of())
                 .record();
         var logs = new StoreAdapter(store);
@@ -323,20 +320,48 @@ final class PassesIT {
         assertThat(pass(new OwnIds(), Pass.LAST).stored()).isOne();
     }
 
-    /** Each class of a mapping counts as other code. */
-    private static CheckedMapping checked(JournalMapping mapping) {
-        return new CheckedMapping(
-                mapping,
-                Map.of("wallet", new Wallet()),
-                "",
-                512,
-                mapping.getClass().hashCode());
+    @Test
+    void a_projection_owes_events_that_are_deleted_or_not_yet_in_the_table_of_tags() {
+        for (var n = 0; n < 5; n++) old.book(own + "a", new OldWallet.Charged(1, 0));
+        pass(new OwnIds(), Pass.LIVE);
+        var session = connection.session();
+        session.execute(
+                "CREATE TABLE pekko.offset_store (projection_name text, partition int, projection_key text, offset text, manifest text,"
+                        + " last_updated timestamp, PRIMARY KEY ((projection_name, partition), projection_key))");
+        var offset =
+                "INSERT INTO pekko.offset_store (projection_name, partition, projection_key, offset, manifest) VALUES ('Mails', 0, 'receipts', ?, 'TBU')";
+        var newest = seen.get(4).timestamp();
+        session.execute(offset, seen.get(1).timestamp().toString());
+        try (var again = PekkoJournal.open(
+                "cassandra://" + OldApplication.addressOf(servers) + "/pekko", ConfigFactory.load())) {
+            Supplier<Result> last =
+                    () -> new PekkoJournalImport(again, store, OwnWallets.checked(new OwnIds()), refusals::add)
+                            .run(Pass.LAST_WITH_REFUSALS, progress -> {});
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> execute("SELECT * FROM pekko.tag_views WHERE persistence_id = ? ALLOW FILTERING", "a")
+                                    .all()
+                                    .size()
+                            == 5);
+            execute(
+                    "DELETE FROM pekko.messages WHERE persistence_id = ? AND partition_nr = 0 AND sequence_nr < 5",
+                    "a");
+            assertThat(last.get().projections().events()).isEqualTo(3);
+
+            session.execute("TRUNCATE pekko.tag_views");
+            assertThat(last.get().projections().events()).isOne();
+
+            session.execute(offset, newest.toString());
+            assertThat(last.get().projections().current()).containsExactly("Mails");
+        } finally {
+            session.execute("TRUNCATE pekko.offset_store");
+        }
     }
 
     private Result pass(JournalMapping mapping, Pass pass) {
         refusals.clear();
-        seen.clear();
-        return new PekkoJournalImport(journal, store, checked(mapping), refusals::add).run(pass, progress -> {});
+        seen = mapping instanceof OwnWallets wallets ? wallets.seen : List.of();
+        return new PekkoJournalImport(journal, store, OwnWallets.checked(mapping), refusals::add)
+                .run(pass, progress -> {});
     }
 
     private void assertRefused(String reason) {
@@ -349,15 +374,7 @@ final class PassesIT {
     }
 
     private long balance(String id) {
-        var pipeline = CommandPipeline.of(new Wallet(), id, CommandPipeline.Limits.NO_OUTCOMES);
-        store.replay(
-                        "wallet/" + id,
-                        1,
-                        Long.MAX_VALUE,
-                        Long.MAX_VALUE,
-                        event -> pipeline.replay(StoredEvents.require(event), event.revision()))
-                .join();
-        return pipeline.state().getCents();
+        return OwnWallets.balance(store, id);
     }
 
     private void awaitDeleted(String id, long to) {
@@ -389,22 +406,9 @@ final class PassesIT {
         };
     }
 
-    /** The sample's mapping for the wallets of one test. */
-    private class OwnIds implements JournalMapping {
-        @Override
-        public Optional<Target> entity(String persistenceId) {
-            return persistenceId.contains(own) ? right.entity(persistenceId.replace(own, "")) : Optional.empty();
-        }
-
-        @Override
-        public List<? extends Message> events(Target entity, JournalEvent stored) {
-            seen.add(stored);
-            return right.events(entity, stored);
-        }
-
-        @Override
-        public Message snapshot(Target entity, JournalSnapshot stored) {
-            return right.snapshot(entity, stored);
+    private class OwnIds extends OwnWallets {
+        OwnIds() {
+            super(right, own);
         }
     }
 }

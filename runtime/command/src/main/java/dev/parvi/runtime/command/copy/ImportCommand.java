@@ -9,6 +9,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Pass;
 import dev.parvi.runtime.command.inspect.MappedJournal;
+import dev.parvi.runtime.command.inspect.MoveReport;
 import dev.parvi.runtime.command.options.EntityOptions;
 import dev.parvi.runtime.command.options.PathArguments;
 import dev.parvi.runtime.command.options.ProgressLine;
@@ -55,7 +56,7 @@ public final class ImportCommand extends TransferCommand {
     @Option(
             names = "--from-journal",
             paramLabel = "URL",
-            description = "Import a journal of pekko-persistence-cassandra, through a JournalMapping.")
+            description = "Import a journal of Akka or Pekko in Cassandra or PostgreSQL, through a JournalMapping.")
     private @Nullable String journal;
 
     @Option(
@@ -65,7 +66,8 @@ public final class ImportCommand extends TransferCommand {
 
     @Option(
             names = "--accept-refused",
-            description = "Let nodes start, although refused entities of the journal are missing or incomplete.")
+            description =
+                    "Let nodes start, although entities of the journal are refused, or its projections are behind.")
     private boolean acceptsRefused;
 
     @Mixin
@@ -121,19 +123,25 @@ public final class ImportCommand extends TransferCommand {
             if (isUnchecked)
                 err().println("The events are not checked, because --entities has no entity beside the mapping.");
             var pass = isLive ? Pass.LIVE : acceptsRefused ? Pass.LAST_WITH_REFUSALS : Pass.LAST;
-            var result = new PekkoJournalImport(source.journal(), store, source.mapping(), refusal -> {
-                        progress.end();
-                        err().println("Refused: " + refusal + ".");
-                    })
-                    .run(pass, MappedJournal.shownIn(progress));
+            var result = StoreOptions.orSentence(() -> new PekkoJournalImport(
+                            source.journal(), store, source.mapping(), refusal -> {
+                                progress.end();
+                                err().println("Refused: " + refusal + ".");
+                            })
+                    .run(pass, MappedJournal.shownIn(progress)));
             if (isUnchecked && result.entities() + result.refused() == 0) requireType(store, prefix);
-            report(result, progress);
             var advice = isJson() ? err() : out();
+            progress.end();
+            var shared = new MoveReport(advice, false);
+            shared.print(result.projections(), err());
+            shared.print(result.classes());
+            report(result, progress);
             advice.println(nextStep(result));
             advice.flush();
             if (prefix.isEmpty() && result.leftOut() > 0 && result.entities() + result.refused() == 0)
                 return StartFailure.Exit.USAGE.code();
-            var hasFailed = result.refused() > 0 && !acceptsRefused || result.isWritten() && !isLive;
+            var hasFailed = (result.refused() > 0 || result.projections().isFailure()) && !acceptsRefused
+                    || result.isWritten() && !isLive;
             return (hasFailed ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK).code();
         }
     }
@@ -147,13 +155,21 @@ public final class ImportCommand extends TransferCommand {
         counts.put("eventsFromSnapshots", result.fromSnapshots());
         counts.put("idsLeftOut", result.leftOut());
         counts.put("refused", result.refused());
+        var rows = result.classes().total();
+        counts.put("eventsRead", rows.read());
+        counts.put("eventsDropped", rows.dropped());
+        counts.put("eventsChecked", rows.checked());
+        counts.put("eventsBehindInProjections", result.projections().events());
         var sentence = "Imported " + counted(result.entities(), "entity", "entities") + " with "
                 + counted(result.events(), "event", "events") + " (" + before + " from an earlier run), stored "
                 + counted(result.stored(), "new event", "new events") + ", "
                 + (result.fromSnapshots() == 0
                         ? ""
                         : "took " + counted(result.fromSnapshots(), "snapshot", "snapshots") + " for deleted events, ")
-                + "skipped " + counted(result.leftOut(), "id", "ids") + ", refused " + result.refused();
+                + "skipped " + counted(result.leftOut(), "id", "ids") + ", refused " + result.refused()
+                + (rows.checked() < rows.read()
+                        ? ", left " + counted(rows.read() - rows.checked(), "event", "events") + " unchecked"
+                        : "");
         report(out(), sentence, counts, progress);
     }
 
@@ -162,8 +178,10 @@ public final class ImportCommand extends TransferCommand {
         if (!result.waiting().isEmpty()) {
             lines.add("The consumers, webhooks and Kafka outputs of " + String.join(" and ", result.waiting())
                     + " then wait for one of these:");
-            lines.add("  parvi consumers NAME --reset first   delivers the history, as a read model needs it");
+            lines.add("  parvi consumers NAME --reset first   delivers the history, as read models and timers need it");
             lines.add("  parvi consumers NAME --reset end     delivers only the events after the import");
+            lines.add(
+                    "With first, a consumer must skip what the old application has done: see EventContext.isImported.");
         }
         if (result.refused() > 0)
             lines.add("Warning: nodes will serve " + counted(result.refused(), "refused entity", "refused entities")
@@ -178,6 +196,9 @@ public final class ImportCommand extends TransferCommand {
         if (result.refused() > 0 && !acceptsRefused)
             return "No node starts on this store yet. Correct the mapping and repeat the command. If a copy has become wrong, begin again with the store as it was before the move.\n"
                     + "To serve the refused entities as they are, add --accept-refused to the last pass.";
+        if (result.projections().isFailure() && !acceptsRefused)
+            return "No node starts on this store yet. Let the application's projections catch up, and repeat the command: Parvi does not do their work.\n"
+                    + "If one need not finish, return nothing for it from the mapping's method tag, or add --accept-refused to the last pass.";
         if (isLive)
             return "No node starts on this store yet. Repeat the command as often as you like; then stop the application, and run it without --live.";
         if (result.isWritten())

@@ -16,12 +16,14 @@ final class ComparisonReport {
     private static final int NOT_COMPARED_MAX = 5;
 
     private final PrintWriter out;
+    private final PrintWriter err;
     private final ProgressLine progress;
     private final boolean json;
     private long notCompared;
 
-    ComparisonReport(PrintWriter out, ProgressLine progress, boolean json) {
+    ComparisonReport(PrintWriter out, PrintWriter err, ProgressLine progress, boolean json) {
         this.out = out;
+        this.err = err;
         this.progress = progress;
         this.json = json;
     }
@@ -32,10 +34,16 @@ final class ComparisonReport {
         var result = StoreOptions.orSentence(
                 () -> work.apply(new JournalComparison(source.journal(), source.mapping(), this::print)));
         progress.end();
+        if (!json && notCompared > NOT_COMPARED_MAX)
+            out.println("--json lists all entities that could not be compared.");
+        var shared = new MoveReport(out, json);
+        shared.print(result.projections(), err);
+        shared.print(result.classes());
         if (json) {
             out.println(Json.object(fields -> {
                 fields.writeStringField("kind", "comparison");
                 fields.writeNumberField("agree", result.agree());
+                fields.writeNumberField("withLaterEvents", result.withLaterEvents());
                 fields.writeNumberField("differ", result.differ());
                 fields.writeNumberField("notCompared", result.notCompared());
                 fields.writeNumberField("events", result.events());
@@ -47,11 +55,12 @@ final class ComparisonReport {
                                 .sum());
             }));
         } else {
-            if (notCompared > NOT_COMPARED_MAX) out.println("--json lists all entities that could not be compared.");
-            sum(result.agree(), "entities agree with their latest snapshots");
+            sum(result.agree() - result.withLaterEvents(), "entities agree in their last state");
+            if (result.withLaterEvents() > 0) sum(result.withLaterEvents(), "entities agree only up to a snapshot");
             sum(result.differ(), "entities differ, or are refused");
             sum(result.notCompared(), "entities could not be compared");
-            sum(result.laterEvents(), "events follow the compared snapshots");
+            var total = result.classes().total();
+            sum(total.read() - total.checked(), "events are not checked");
             result.leftOut()
                     .forEach((start, count) -> sum(
                             count,
@@ -59,9 +68,15 @@ final class ComparisonReport {
                                     ? "other ids are left out"
                                     : "ids that begin with " + start + " are left out"));
         }
+        var isIncomplete = result.notCompared() > 0 || result.withLaterEvents() > 0 || result.agree() == 0;
         out.flush();
-        if (result.differ() > 0) return StartFailure.Exit.DAMAGE;
-        return result.notCompared() > 0 || result.agree() == 0 ? StartFailure.Exit.INCOMPLETE : StartFailure.Exit.OK;
+        if (result.differ() > 0 || result.projections().isFailure()) return StartFailure.Exit.DAMAGE;
+        if (isIncomplete && !source.mapping().hasOldEntities())
+            err.println("To check the last state of each entity, implement oldEntity in the mapping.");
+        err.flush();
+        return isIncomplete || !result.projections().unchecked().isEmpty()
+                ? StartFailure.Exit.INCOMPLETE
+                : StartFailure.Exit.OK;
     }
 
     private void sum(long count, String of) {

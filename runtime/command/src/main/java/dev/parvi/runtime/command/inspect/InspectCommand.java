@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code parvi inspect} command: reports conflicts between writers in a Pekko journal. */
 @Command(
         name = "inspect",
-        description = "Reports lost events in a journal of pekko-persistence-cassandra. Never writes.",
+        description = "Reports lost and unhandled events in a journal of Akka or Pekko. Never writes.",
         sortOptions = false,
         mixinStandardHelpOptions = true,
         parameterListHeading = "%n",
@@ -27,19 +27,19 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Lists sequence numbers of several writers, the events that a replay discards, and missing numbers.",
-            "Also works for Akka's Cassandra plugin, which has the same tables.",
+            "Also names the projections that are behind.",
             "With --entities, it tries their JournalMapping instead, and reports as parvi compare does.",
             "",
-            "Exit code 0: no findings, 6: findings. Set user, password and TLS in",
-            "parvi.persistence.cassandra, and the application's replay filter in parvi.pekko-journal.",
+            "Exit code 0: no findings, 6: findings. Set user, password, tables and the application's replay",
+            "filter in parvi.pekko-journal, and TLS for Cassandra in parvi.persistence.cassandra.",
             "",
             "Examples:",
             "  parvi inspect cassandra://10.0.0.1:9042/pekko",
-            "  parvi inspect cassandra://10.0.0.1/akka --set parvi.persistence.cassandra.user=reader",
+            "  parvi inspect postgres://10.0.0.1/shop --set parvi.pekko-journal.user=reader",
             "  parvi inspect cassandra://10.0.0.1/pekko --json > findings.jsonl"
         })
 public final class InspectCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "URL", description = "cassandra://<host>:<port>/<keyspace of the journal>")
+    @Parameters(paramLabel = "URL", description = MappedJournal.URLS)
     private String url = "";
 
     @Option(names = "--json", description = "Print one JSON object per line: each finding, then the report.")
@@ -67,26 +67,30 @@ public final class InspectCommand implements Callable<Integer> {
         LogSetup.installForAnswers();
         if (!entities.keys().isEmpty()) return tryMapping().code();
         var config = options.layers(Map.of()).effective();
-        var report = StoreOptions.orSentence(() -> {
+        var isClean = StoreOptions.orSentence(() -> {
             try (var journal = PekkoJournal.open(url, config)) {
                 return inspect(journal);
             }
         });
-        return (report.isClean() ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
+        return (isClean ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
     }
 
     private StartFailure.Exit tryMapping() {
         var err = spec.commandLine().getErr();
         var progress = new ProgressLine(err, "mapping", LogSetup.isTerminal());
         try (var source = new MappedJournal(url, options.layers(entities.keys()), "", err)) {
-            return new ComparisonReport(spec.commandLine().getOut(), progress, json)
+            return new ComparisonReport(spec.commandLine().getOut(), err, progress, json)
                     .print(source, comparison -> comparison.trial(MappedJournal.shownIn(progress)));
         }
     }
 
-    private JournalReport inspect(PekkoJournal journal) {
+    /** Returns whether there are no findings. */
+    private boolean inspect(PekkoJournal journal) {
         var out = spec.commandLine().getOut();
         var progress = new ProgressLine(spec.commandLine().getErr(), "inspecting", LogSetup.isTerminal());
+        var projections = journal.checkProjections(MappedJournal.shownIn(progress));
+        progress.end();
+        new MoveReport(out, json).print(projections, spec.commandLine().getErr());
         JournalReport report;
         if (json) {
             report = journal.inspect(finding -> out.println(FindingJson.of(finding)), MappedJournal.shownIn(progress));
@@ -101,6 +105,6 @@ public final class InspectCommand implements Callable<Integer> {
         if (report.withoutSnapshot() > 0)
             MappedJournal.warnOfSnapshots(journal, spec.commandLine().getErr());
         out.flush();
-        return report;
+        return report.isClean() && !projections.isFailure();
     }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /** A Pekko journal with the mapping and the entities of a project. */
 public final class MappedJournal implements AutoCloseable {
+    static final String URLS =
+            "The journal: cassandra://<host>:<port>/<keyspace> or postgres://<host>:<port>/<database>";
+
     private static final Logger LOG = LoggerFactory.getLogger(MappedJournal.class);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();

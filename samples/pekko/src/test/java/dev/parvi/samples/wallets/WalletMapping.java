@@ -15,7 +15,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 public class WalletMapping implements JournalMapping, AutoCloseable {
     private static final String PREFIX = "Wallet|";
 
-    private final ActorSystem system = ActorSystem.create("old", ConfigFactory.load("old-serialization"));
+    private final ActorSystem system = ActorSystem.create("old", ConfigFactory.load("old-wallets"));
 
     @Override
     public Optional<Target> entity(String persistenceId) {
@@ -41,6 +41,33 @@ public class WalletMapping implements JournalMapping, AutoCloseable {
     @Override
     public boolean agrees(Target entity, JournalSnapshot stored, Message state) {
         return centsIn(stored) == ((Balance) state).getCents();
+    }
+
+    @Override
+    public OldEntity<?> oldEntity(Target entity) {
+        var wallet = new OldWallet(entity.id(), false);
+        return new OldEntity<OldWallet.State>() {
+            @Override
+            public OldWallet.State empty() {
+                return wallet.emptyState();
+            }
+
+            @Override
+            public OldWallet.State restore(JournalSnapshot stored) {
+                return (OldWallet.State) decode(stored.payload(), stored.serializerId(), stored.manifest());
+            }
+
+            @Override
+            public OldWallet.State apply(OldWallet.State old, JournalEvent stored) {
+                return wallet.eventHandler().apply(old, (OldWallet.Event)
+                        decode(stored.payload(), stored.serializerId(), stored.manifest()));
+            }
+
+            @Override
+            public boolean agrees(OldWallet.State old, Message state) {
+                return old.cents() == ((Balance) state).getCents();
+            }
+        };
     }
 
     private long centsIn(JournalSnapshot stored) {

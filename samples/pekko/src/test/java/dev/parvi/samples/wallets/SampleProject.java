@@ -1,9 +1,13 @@
 package dev.parvi.samples.wallets;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekkojournal.JournalMapping;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.ProcessNode;
@@ -14,8 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
@@ -24,16 +30,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs commands of {@code parvi} in processes of their own, with the sample in a folder for {@code --entities}. */
-final class WalletProject implements AutoCloseable {
+public final class SampleProject implements AutoCloseable {
     private static final String SERVICES = "META-INF/services/";
 
     private final Path folder;
     private final List<Process> started = new ArrayList<>();
 
     /** A command that was started. */
-    record Run(Process process, Path log) {
+    public record Run(Process process, Path log) {
         /** Waits for this exit code, and returns the output. */
-        String endsWith(int code) throws IOException, InterruptedException {
+        public String endsWith(int code) throws IOException, InterruptedException {
             assertThat(process.waitFor(5, TimeUnit.MINUTES))
                     .as("the end of the command")
                     .isTrue();
@@ -41,9 +47,31 @@ final class WalletProject implements AutoCloseable {
             assertThat(process.exitValue()).as(output).isEqualTo(code);
             return output;
         }
+
+        /** Kills a pass as soon as it has stored some of this many entities. */
+        public void killAfterSome(Map<String, String> settings, String prefix, int all)
+                throws IOException, InterruptedException {
+            try (var store = EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()))) {
+                await().atMost(Duration.ofMinutes(3))
+                        .pollInterval(Duration.ofMillis(20))
+                        .until(() -> store.entities(prefix, "", all)
+                                        .join()
+                                        .entities()
+                                        .size()
+                                > 2);
+                process.destroyForcibly();
+                endsWith(137);
+                assertThat(store.entities(prefix, "", all).join().entities()).hasSizeLessThan(all);
+            }
+        }
     }
 
-    WalletProject(Path folder, Class<? extends JournalMapping> mapping) throws IOException {
+    SampleProject(Path folder, Class<? extends JournalMapping> mapping) throws IOException {
+        this(folder, Wallet.class, mapping, Receipts.class, Ledger.class);
+    }
+
+    public SampleProject(Path folder, Class<?> entity, Class<? extends JournalMapping> mapping, Class<?>... consumers)
+            throws IOException {
         this.folder = folder;
         var entries = new TreeMap<String, byte[]>();
         for (var classes : List.of(Path.of("target/classes"), Path.of("target/test-classes"))) {
@@ -55,7 +83,11 @@ final class WalletProject implements AutoCloseable {
         entries.put(SERVICES + JournalMapping.class.getName(), mapping.getName().getBytes(StandardCharsets.UTF_8));
         entries.put(
                 SERVICES + EventConsumer.class.getName(),
-                (Receipts.class.getName() + "\n" + Ledger.class.getName()).getBytes(StandardCharsets.UTF_8));
+                Stream.of(consumers)
+                        .map(Class::getName)
+                        .collect(Collectors.joining("\n"))
+                        .getBytes(StandardCharsets.UTF_8));
+        entries.put(SERVICES + Entity.class.getName(), entity.getName().getBytes(StandardCharsets.UTF_8));
         try (var jar = new JarOutputStream(Files.newOutputStream(
                 Files.createDirectories(folder.resolve("entities")).resolve("wallets.jar")))) {
             for (var entry : entries.entrySet()) {
@@ -65,8 +97,14 @@ final class WalletProject implements AutoCloseable {
         }
     }
 
+    public static String options(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .map(each -> " --set " + each.getKey() + "=" + each.getValue())
+                .collect(Collectors.joining());
+    }
+
     /** @param line arguments that are separated by spaces */
-    Run parvi(String line) throws IOException {
+    public Run parvi(String line) throws IOException {
         var libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !Path.of(entry).startsWith(Path.of("target").toAbsolutePath()))
                 .collect(Collectors.joining(File.pathSeparator));
@@ -86,7 +124,7 @@ final class WalletProject implements AutoCloseable {
     }
 
     /** Returns what a consumer has written. */
-    List<String> lines(String consumer) throws IOException {
+    public List<String> lines(String consumer) throws IOException {
         return Files.exists(folder.resolve(consumer)) ? Files.readAllLines(folder.resolve(consumer)) : List.of();
     }
 
@@ -95,7 +133,7 @@ final class WalletProject implements AutoCloseable {
         started.forEach(process -> process.destroyForcibly().onExit().join());
     }
 
-    private static synchronized void write(String consumer, String line) {
+    public static synchronized void write(String consumer, String line) {
         try {
             Files.writeString(Path.of(consumer), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException failure) {
