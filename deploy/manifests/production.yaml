@@ -141,7 +141,7 @@ spec:
       targetPort: management
       appProtocol: http
 ---
-# The addresses of the pods for discovery. They include pods that are not ready, because pods only become ready in a cluster.
+# The addresses of the pods for discovery, by nodes and by clients that route. They include pods that are not ready, because pods only become ready in a cluster.
 apiVersion: v1
 kind: Service
 metadata:
@@ -157,6 +157,10 @@ spec:
     app.kubernetes.io/name: parvi
     app.kubernetes.io/instance: parvi
   ports:
+    - name: http
+      port: 8080
+      targetPort: http
+      appProtocol: http
     - name: management
       port: 9080
       targetPort: management

@@ -38,7 +38,7 @@ spec:
       targetPort: management
       appProtocol: {{ include "parvi.scheme" .Values.tls.management }}
 ---
-# The addresses of the pods for discovery. They include pods that are not ready, because pods only become ready in a cluster.
+# The addresses of the pods for discovery, by nodes and by clients that route. They include pods that are not ready, because pods only become ready in a cluster.
 apiVersion: v1
 kind: Service
 metadata:
@@ -49,6 +49,10 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "parvi.selector" . | nindent 4 }}
   ports:
+    - name: http
+      port: {{ .Values.ports.http }}
+      targetPort: http
+      appProtocol: {{ include "parvi.scheme" .Values.tls.clients }}
     - name: management
       port: {{ .Values.ports.management }}
       targetPort: management

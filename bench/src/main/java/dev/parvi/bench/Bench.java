@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
             BackupBench.class,
             ClusterBench.class,
             PekkoBench.class,
+            CommitLogBench.class,
             FaultBench.class,
             MigrationBench.class,
             PeersBench.class

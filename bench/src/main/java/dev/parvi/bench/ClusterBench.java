@@ -2,8 +2,10 @@ package dev.parvi.bench;
 
 import dev.parvi.bench.WrkRun.Kind;
 import dev.parvi.bench.peers.Processes;
+import dev.parvi.client.ParviClient;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,16 +110,26 @@ final class ClusterBench implements Callable<Integer> {
                         .children()
                         .filter(child -> !ofCluster.contains(child))
                         .toList();
-                var loads = List.of(
-                        ClientLoad.of("one node", single, ofSingle),
-                        ClientLoad.of("cluster, client of all nodes", nodes, ofCluster),
-                        ClientLoad.of("cluster, client of one node", nodes.subList(0, 1), ofCluster));
-                ClientLoad.compare(loads, Duration.ofSeconds(Math.max(1, seconds / 12)))
-                        .forEach(this::print);
+                var rounds = new Rounds();
+                addClient(rounds, "one node", single, ofSingle);
+                addClient(rounds, "cluster, client of all nodes", nodes, ofCluster);
+                addClient(rounds, "cluster, client of one node", nodes.subList(0, 1), ofCluster);
+                rounds.run(5);
+                rounds.medians().forEach(this::print);
             } finally {
                 single.forEach(MeasuredNode::close);
             }
         }
+    }
+
+    /** One client serves all turns, because it learns the owners of entities. */
+    private void addClient(Rounds rounds, String name, List<MeasuredNode> through, List<ProcessHandle> servers) {
+        var client = ParviClient.connect(
+                through.stream().map(node -> URI.create(node.url())).toArray(URI[]::new));
+        var load = new ClosedLoad(64, ClosedLoad.deposits(List.of(client), "j", 1_000), servers);
+        var time = Duration.ofSeconds(Math.max(1, seconds / 20));
+        load.run(time.multipliedBy(3));
+        rounds.add(name, () -> load.run(time));
     }
 
     private void load(WrkRun load, String url) {

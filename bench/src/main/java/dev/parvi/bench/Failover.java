@@ -2,11 +2,14 @@ package dev.parvi.bench;
 
 import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.bench.peers.PeerRequest;
+import dev.parvi.persistence.cassandra.server.CassandraServers;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -18,7 +21,26 @@ record Failover(AccountCluster cluster, int accounts) {
     private static final int ATTEMPT_MILLIS = 12_000;
     private static final Duration COMMAND_MAX = Duration.ofMinutes(3);
 
-    Measurement run(String name) {
+    /** Measures Parvi and plain Pekko one after the other, and then in the opposite order. */
+    static void compare(Path folder, int accounts) throws IOException, InterruptedException {
+        var report = new Report();
+        try (var ring = CassandraServers.start(1, folder.resolve("ring"), System.out::println)) {
+            for (var peer : List.of("parvi", "pekko+tags", "pekko+tags", "parvi")) {
+                var keyspace = "run" + report.measurements().size();
+                try (var cluster = new AccountCluster(folder.resolve(keyspace), ring, keyspace)) {
+                    if (peer.equals("parvi")) cluster.startParvi(System.getProperty("java.class.path"));
+                    else {
+                        PekkoBench.createTables(ring, keyspace);
+                        cluster.startPekko(true);
+                    }
+                    System.out.println("  " + report.add(new Failover(cluster, accounts).run("failover, " + peer)));
+                }
+            }
+        }
+        report.ranges().forEach(System.out::println);
+    }
+
+    private Measurement run(String name) {
         System.setProperty("http.maxConnections", "" + CLIENTS);
         depositInAll("new");
         var usual = depositInAll("before");

@@ -61,10 +61,10 @@ final class FaultBench implements Callable<Integer> {
         try (var cluster = new AccountCluster(folder.resolve(keyspace), ring, keyspace);
                 var firewall = new Firewall(ring.contactPoint().getPort())) {
             cluster.keepApart(launchers::get);
-            if (isParvi) cluster.startParvi(System.getProperty("java.class.path"), false);
+            if (isParvi) cluster.startParvi(System.getProperty("java.class.path"));
             else {
                 PekkoBench.createTables(ring, keyspace);
-                cluster.startPekko(false, false);
+                cluster.startPekko(false);
             }
             var cells = observe(fault, isParvi, cluster, firewall);
             System.out.println("  " + keyspace + ", " + fault.title() + ": " + cells);

@@ -3,14 +3,9 @@ package dev.parvi.bench;
 import dev.parvi.bench.peers.Bank;
 import dev.parvi.bench.peers.CountingRelay;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.stream.Stream;
 
 /** Sends transfers between random accounts to one service, and knows the balances that must result. */
 final class MeasuredBank {
@@ -34,43 +29,14 @@ final class MeasuredBank {
         return name;
     }
 
-    /** Each client begins its next transfer at the end of the last. */
-    Turn run(int clients, Duration time) {
-        var threads = Executors.newFixedThreadPool(clients);
-        try {
-            var processor = ProcessorTime.withDescendants(servers);
-            var begun = System.nanoTime();
-            var running = Stream.generate(
-                            () -> CompletableFuture.supplyAsync(() -> transferUntil(begun + time.toNanos()), threads))
-                    .limit(clients)
-                    .toList();
-            var times = running.stream()
-                    .flatMap(each -> each.join().stream())
-                    .sorted()
-                    .toList();
-            var count = times.size();
-            var result = new WrkRun.Result(
-                    count,
-                    Duration.ofNanos(System.nanoTime() - begun),
-                    times.get(count / 2),
-                    times.get(count * 99 / 100),
-                    times.get(count - 1),
-                    0);
-            return new Turn(result, ProcessorTime.withDescendants(servers).minus(processor));
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    private List<Duration> transferUntil(long endNanos) {
-        var times = new ArrayList<Duration>();
-        do {
-            var begun = System.nanoTime();
-            var from = ThreadLocalRandom.current().nextInt(ACCOUNTS);
-            transfer(from, (from + ThreadLocalRandom.current().nextInt(1, ACCOUNTS)) % ACCOUNTS);
-            times.add(Duration.ofNanos(System.nanoTime() - begun));
-        } while (System.nanoTime() - endNanos < 0);
-        return times;
+    ClosedLoad load(int clients) {
+        return new ClosedLoad(
+                clients,
+                client -> {
+                    var from = ThreadLocalRandom.current().nextInt(ACCOUNTS);
+                    transfer(from, (from + ThreadLocalRandom.current().nextInt(1, ACCOUNTS)) % ACCOUNTS);
+                },
+                servers);
     }
 
     private void transfer(int from, int to) {

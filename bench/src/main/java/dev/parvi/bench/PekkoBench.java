@@ -2,27 +2,31 @@ package dev.parvi.bench;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.bench.peers.AccountCluster;
-import dev.parvi.bench.peers.PeerRequest;
+import dev.parvi.bench.peers.PlainPekko;
+import dev.parvi.client.ParviClient;
+import dev.parvi.persistence.cassandra.server.CassandraOptions;
+import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
-import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares three nodes on Cassandra with the same libraries used by hand. The peers run one after the other, and then in the opposite order. */
+/** Compares three nodes on Cassandra with the same libraries used by hand. All clusters stay warm, and are suspended between their turns. */
 @Command(
         name = "pekko",
         mixinStandardHelpOptions = true,
@@ -30,26 +34,42 @@ import picocli.CommandLine.Option;
         description = "Compares three nodes on Cassandra with plain Pekko.")
 final class PekkoBench implements Callable<Integer> {
     static final int CONNECTIONS = 96;
+
     private static final int ACCOUNTS = 1_000;
+    private static final Duration LEAD = Duration.ofSeconds(1);
+    private static final Duration TURN = Duration.ofSeconds(2);
+
+    /** Parvi reads its feed some seconds after the events, and that work must fall into the turn. */
+    private static final Duration PROJECTED_LEAD = Duration.ofSeconds(5);
+
+    private static final Duration PROJECTED_TURN = Duration.ofSeconds(4);
+    private static final String RATE = "per s";
+    private static final String LATENCY = "p50 ms";
 
     @Option(
-            names = "--peers",
-            split = ",",
-            defaultValue = "parvi,pekko,pekko+tags,parvi+projection,pekko+projection",
-            description = "Also earlier and earlier+projection (default: ${DEFAULT-VALUE}).")
-    private List<String> peers = List.of();
+            names = "--parvi",
+            paramLabel = "DIR",
+            defaultValue = "${sys:parvi.installed}",
+            description = "The installation. Default: that of the clone.")
+    private Path parvi = Path.of("");
 
-    @Option(names = "--earlier", paramLabel = "DIR", description = "The installation of an earlier release.")
+    @Option(
+            names = "--earlier",
+            paramLabel = "DIR",
+            description = "Also an installation of release 6, on a server with the settings of its manual.")
     private @Nullable Path earlier;
 
-    @Option(names = "--rounds", defaultValue = "2", description = "Runs of each peer (default: ${DEFAULT-VALUE}).")
-    private int rounds;
+    @Option(
+            names = "--warm-seconds",
+            defaultValue = "180",
+            description = "Seconds of load for each cluster at first (default: ${DEFAULT-VALUE}).")
+    private int warmSeconds;
 
     @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "Seconds per load; six of them precede the warm one (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+            names = "--rounds",
+            defaultValue = "11",
+            description = "Turns of each load; half as many with a projection (default: ${DEFAULT-VALUE}).")
+    private int count;
 
     @Option(
             names = "--failover",
@@ -57,62 +77,135 @@ final class PekkoBench implements Callable<Integer> {
             description = "Measure only the loss of a node, with this many accounts.")
     private int failover;
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+    private final Rounds plain = new Rounds();
+    private final Rounds projected = new Rounds();
+    private final Map<String, List<Long>> delays = new HashMap<>();
+    private final Map<String, Cluster> peers = new LinkedHashMap<>();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private Path folder = Path.of("");
 
-    private final Report report = new Report();
+    /** @param balanced one client for each node, as behind a load balancer */
+    private record Cluster(
+            AccountCluster cluster,
+            List<ProcessHandle> servers,
+            List<ParviClient> balanced,
+            List<ParviClient> routing) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        for (var peer : peers)
-            if (!peer.matches("pekko\\+tags|(parvi|pekko|earlier)(\\+projection)?")
-                    || peer.startsWith("earlier") && earlier == null)
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), "--peers has " + peer + ", which is unknown or needs --earlier");
-        var folder = Files.createTempDirectory("parvi-bench");
-        try (var ring = CassandraServers.start(1, folder.resolve("ring"), System.out::println)) {
-            var order = new ArrayList<>(peers);
-            for (var round = 0; round < rounds; round++, Collections.reverse(order))
-                for (var peer : order) run(peer, ring, folder);
-            report.ranges().forEach(System.out::println);
-            if (failover == 0) printSummary();
+    public Integer call() throws Exception {
+        folder = Files.createTempDirectory("parvi-bench");
+        try {
+            if (failover > 0) Failover.compare(folder, failover);
+            else compare();
             return 0;
         } finally {
+            for (var each : opened) each.close();
             Bench.delete(folder);
         }
     }
 
-    private void run(String peer, CassandraServers ring, Path folder) throws IOException, InterruptedException {
-        var keyspace = "run" + report.measurements().size();
-        var projects = peer.endsWith("+projection");
-        try (var cluster = new AccountCluster(folder.resolve(keyspace), ring, keyspace)) {
-            if (peer.startsWith("pekko")) {
-                createTables(ring, keyspace);
-                cluster.startPekko(peer.contains("+"), projects);
-            } else
-                cluster.startParvi(
-                        peer.startsWith("parvi")
-                                ? System.getProperty("java.class.path")
-                                : Stream.of("lib", "samples", "samples/lib")
-                                        .map(jars -> earlier + "/" + jars + "/*")
-                                        .collect(Collectors.joining(File.pathSeparator)),
-                        projects);
-            if (failover > 0) {
-                print(new Failover(cluster, failover).run("failover, " + peer));
-                return;
-            }
-            var load = new Load(cluster, ring.nodes().get(0).pid(), new WrkRun(folder));
-            print(load.run("start, " + peer, CONNECTIONS, ACCOUNTS, 3 * seconds));
-            print(load.run("early, " + peer, CONNECTIONS, ACCOUNTS, seconds));
-            load.run("", CONNECTIONS, ACCOUNTS, 2 * seconds);
-            var projected = cluster.projected();
-            var warm = load.run("warm, " + peer, CONNECTIONS, ACCOUNTS, seconds);
-            print(projects ? warm.with("projected per s", (double) (cluster.projected() - projected) / seconds) : warm);
-            if (projects) return;
-            print(load.run("one client, " + peer, 1, ACCOUNTS, (seconds + 1) / 2));
-            print(load.run("new entities, " + peer, CONNECTIONS, Integer.MAX_VALUE, (seconds + 1) / 2));
-            print(load.rest("idle, " + peer, seconds));
+    private void compare() throws IOException, InterruptedException {
+        var ring = server("ring", CassandraOptions.standard().withCommitLogSync(CommitLogSync.GROUP));
+        start("parvi", ring, parvi);
+        start("projecting", ring, parvi);
+        start("pekko", ring, null);
+        if (earlier != null) start("earlier", server("earlier-ring", CommitLogBench.optionsOf("10ms/32")), earlier);
+        for (var name : peers.keySet()) if (!name.equals("projecting")) addLoads(name);
+        plain.add("untagged, pekko", () -> turn("pekko", CONNECTIONS, false, PlainPekko.UNTAGGED, ACCOUNTS));
+        addProjected("routed, projecting", "projecting", true);
+        addProjected("balanced, projecting", "projecting", false);
+        addProjected("balanced, pekko", "pekko", false);
+        plain.run(count);
+        projected.run((count + 1) / 2);
+        var report = new Report();
+        plain.medians().forEach(medians -> System.out.println(report.add(medians)));
+        projected.medians().forEach(medians -> System.out.println("projected: " + report.add(medians)));
+        printTable();
+    }
+
+    private CassandraServers server(String name, CassandraOptions options) {
+        var compiled = options.withHeapMegabytes(2_048)
+                .withEnvironment(1, Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4 -da"));
+        var ring = CassandraServers.start(1, folder.resolve(name), compiled, System.err::println);
+        opened.push(ring);
+        return ring;
+    }
+
+    /** @param installation null for plain Pekko */
+    private void start(String name, CassandraServers ring, @Nullable Path installation)
+            throws IOException, InterruptedException {
+        System.err.println(name + ": starting and warming up");
+        var cluster = new AccountCluster(folder.resolve(name), ring, name);
+        opened.push(cluster);
+        cluster.takeTurns();
+        if (installation == null) {
+            createTables(ring, name);
+            cluster.startPekko(true);
+        } else cluster.startInstalled(installation, name.equals("projecting"));
+        var urls = cluster.urls().stream().map(URI::create).toList();
+        var servers = new ArrayList<>(cluster.nodes());
+        servers.add(ProcessHandle.of(ring.nodes().get(0).pid()).orElseThrow());
+        var balanced = urls.stream().map(ParviClient::connect).toList();
+        var routing = installation == null ? balanced : List.of(ParviClient.connect(urls.toArray(URI[]::new)));
+        peers.put(name, new Cluster(cluster, servers, balanced, routing));
+        // Pekko projects only the accounts with this prefix, and has one cluster for all loads.
+        var prefixes = List.of(
+                name.equals("projecting") ? PlainPekko.PROJECTED : "a",
+                name.equals("parvi") || name.equals("earlier") ? "a" : PlainPekko.PROJECTED);
+        for (var n = 0; n < warmSeconds; n += 10) {
+            var turn = load(name, CONNECTIONS, n % 20 == 10, prefixes.get(n / 20 % 2), ACCOUNTS)
+                    .run(Duration.ofSeconds(10));
+            System.err.printf(
+                    Locale.ROOT,
+                    "%s, second %d: %.0f per s%n",
+                    name,
+                    n,
+                    turn.result().rate());
         }
+        if (installation == null)
+            load(name, CONNECTIONS, false, PlainPekko.UNTAGGED, ACCOUNTS).run(Duration.ofSeconds(5));
+        cluster.awaitProjection();
+        cluster.suspend();
+    }
+
+    private void addLoads(String peer) {
+        if (!peer.equals("pekko")) plain.add("routed, " + peer, () -> turn(peer, CONNECTIONS, true, "a", ACCOUNTS));
+        plain.add("balanced, " + peer, () -> turn(peer, CONNECTIONS, false, "a", ACCOUNTS));
+        plain.add("one client, " + peer, () -> turn(peer, 1, false, "a", ACCOUNTS));
+        plain.add("new entities, " + peer, () -> turn(peer, CONNECTIONS, false, "e", Integer.MAX_VALUE));
+    }
+
+    private void addProjected(String name, String peer, boolean routes) {
+        var cluster = peer(peer).cluster();
+        projected.add(name, () -> {
+            var load = load(peer, CONNECTIONS, routes, PlainPekko.PROJECTED, ACCOUNTS);
+            cluster.resume();
+            var before = cluster.projectionDelays().size();
+            var turn = load.run(PROJECTED_LEAD, PROJECTED_TURN);
+            var all = cluster.awaitProjection();
+            cluster.suspend();
+            delays.computeIfAbsent(name, first -> new ArrayList<>()).addAll(all.subList(before, all.size()));
+            return turn;
+        });
+    }
+
+    private Turn turn(String peer, int clients, boolean routes, String prefix, int accounts) {
+        peer(peer).cluster().resume();
+        var turn = load(peer, clients, routes, prefix, accounts).run(LEAD, TURN);
+        peer(peer).cluster().suspend();
+        return turn;
+    }
+
+    private ClosedLoad load(String name, int clients, boolean routes, String prefix, int accounts) {
+        var peer = peer(name);
+        return new ClosedLoad(
+                clients,
+                ClosedLoad.deposits(routes ? peer.routing() : peer.balanced(), prefix, accounts),
+                peer.servers());
+    }
+
+    private Cluster peer(String name) {
+        return Objects.requireNonNull(peers.get(name));
     }
 
     static void createTables(CassandraServers ring, String keyspace) {
@@ -126,73 +219,47 @@ final class PekkoBench implements Callable<Integer> {
         }
     }
 
-    private void printSummary() {
-        System.out.println("| | Parvi | Pekko with tags | Pekko without tags |\n|---|--:|--:|--:|");
-        printRow("commands/s, warm", "warm", "per s");
-        printRow("commands/s, after " + 3 * seconds + " s of load", "early", "per s");
-        System.out.println("| commands/s, with a projection | " + report.range("warm, parvi+projection", "per s")
-                + " | " + report.range("warm, pekko+projection", "per s") + " | |");
-        printRow("new entities/s", "new entities", "per s");
-        printRow("median ms, one client", "one client", "p50 ms");
-        printRow("% of a core, idle", "idle", "nodes %");
+    private void printTable() {
+        System.out.println("| | Parvi | Pekko with tags | ratio |\n|---|--:|--:|--:|");
+        printRow("commands/s, clients that route", plain, "routed, parvi", "balanced, pekko", RATE);
+        printRow("commands/s, behind a load balancer", plain, "balanced, parvi", "balanced, pekko", RATE);
+        printRow("with a projection, clients that route", projected, "routed, projecting", "balanced, pekko", RATE);
+        printRow(
+                "with a projection, behind a load balancer",
+                projected,
+                "balanced, projecting",
+                "balanced, pekko",
+                RATE);
+        System.out.println("| median delay of that projection, ms | " + delay("balanced, projecting") + " | "
+                + delay("balanced, pekko") + " | |");
+        printRow("new entities/s", plain, "new entities, parvi", "new entities, pekko", RATE);
+        printRow("median ms, one client", plain, "one client, parvi", "one client, pekko", LATENCY);
+        System.out.println("| commands/s, if Pekko writes no tags | " + plain.median("balanced, parvi", RATE) + " | "
+                + plain.median("untagged, pekko", RATE) + " | "
+                + plain.ratio("balanced, parvi", "untagged, pekko", RATE) + " |");
+        System.out.println("delay of the projection with clients that route: " + delay("routed, projecting") + " ms");
+        if (earlier == null) return;
+        for (var load : List.of("routed", "balanced", "new entities"))
+            System.out.println(load + ", of the earlier release's rate: "
+                    + plain.ratio(load + ", parvi", load + ", earlier", RATE));
+        System.out.println("one client, of the earlier release's time: "
+                + plain.ratio("one client, parvi", "one client, earlier", LATENCY));
     }
 
-    private void printRow(String title, String load, String figure) {
-        System.out.println(Stream.of("parvi", "pekko+tags", "pekko")
-                .map(peer -> report.range(load + ", " + peer, figure))
-                .collect(Collectors.joining(" | ", "| " + title + " | ", " |")));
+    private static void printRow(String title, Rounds rounds, String own, String other, String figure) {
+        System.out.println("| "
+                + String.join(
+                        " | ",
+                        title,
+                        rounds.median(own, figure),
+                        rounds.median(other, figure),
+                        rounds.ratio(own, other, figure))
+                + " |");
     }
 
-    private void print(Measurement measurement) {
-        System.out.println("  " + report.add(measurement));
-    }
-
-    private record Load(AccountCluster cluster, long server, WrkRun wrk) {
-        /** Divides the connections among the nodes. */
-        Measurement run(String name, int connections, int accounts, int seconds) {
-            var urls = cluster.urls().stream().limit(connections).toList();
-            var ofNodes = nodeMicros();
-            var ofServer = serverMicros();
-            var runs = urls.stream()
-                    .map(url -> CompletableFuture.supplyAsync(
-                            () -> wrk.run(
-                                    url,
-                                    PeerRequest.DEPOSIT,
-                                    connections / urls.size(),
-                                    accounts,
-                                    "k",
-                                    Duration.ofSeconds(seconds),
-                                    WrkRun.Kind.COMMAND.keyHeaders()),
-                            task -> new Thread(task).start()))
-                    .toList();
-            var results = runs.stream().map(CompletableFuture::join).toList();
-            var failed = results.stream().mapToLong(WrkRun.Result::failures).sum();
-            var done = Math.max(
-                    1, results.stream().mapToLong(WrkRun.Result::requests).sum() - failed);
-            return Measurement.of(name)
-                    .with("per s", (double) done / seconds)
-                    .with("p50 ms", results.get(0).p50().toNanos() / 1e6)
-                    .with("nodes us", (nodeMicros() - ofNodes) / done)
-                    .with("server us", (serverMicros() - ofServer) / done)
-                    .with("failed", (double) failed);
-        }
-
-        Measurement rest(String name, int seconds) throws InterruptedException {
-            Thread.sleep(1_200L * seconds);
-            var ofNodes = nodeMicros();
-            var ofServer = serverMicros();
-            Thread.sleep(1_000L * seconds);
-            return Measurement.of(name)
-                    .with("nodes %", (nodeMicros() - ofNodes) / 1e4 / seconds)
-                    .with("server %", (serverMicros() - ofServer) / 1e4 / seconds);
-        }
-
-        private double nodeMicros() {
-            return ProcessorTime.withDescendants(cluster.nodes()).toNanos() / 1e3;
-        }
-
-        private double serverMicros() {
-            return ProcessorTime.of(server).toNanos() / 1e3;
-        }
+    private String delay(String name) {
+        var all = delays.getOrDefault(name, List.of());
+        return Report.rounded(
+                all.stream().sorted().skip(all.size() / 2).findFirst().orElseThrow());
     }
 }

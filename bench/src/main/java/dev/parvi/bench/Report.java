@@ -51,6 +51,10 @@ final class Report {
                 .collect(Collectors.joining("-"));
     }
 
+    static String rounded(double value) {
+        return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.1f", value);
+    }
+
     private static String line(Measurement measurement) {
         return String.format(Locale.ROOT, "%-36s", measurement.name())
                 + measurement.figures().entrySet().stream()

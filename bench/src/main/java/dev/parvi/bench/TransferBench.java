@@ -48,10 +48,10 @@ final class TransferBench implements Callable<Integer> {
             description = "Seconds of load for each service before it is measured (default: ${DEFAULT-VALUE}).")
     private int warmSeconds;
 
-    @Option(names = "--seconds", defaultValue = "6", description = "Seconds per turn (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "2", description = "Seconds per turn (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--turns", defaultValue = "3", description = "Turns of each service (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--turns", defaultValue = "11", description = "Turns of each service (default: ${DEFAULT-VALUE}).")
     private int turns;
 
     @Option(names = "--count", description = "Count the commits and round trips of a transfer instead.")
@@ -98,20 +98,25 @@ final class TransferBench implements Callable<Integer> {
         return measured;
     }
 
-    /** The services take turns, so that a change in the speed of the machine affects all. */
     private void compare(List<MeasuredBank> banks) {
         for (var bank : banks) {
             System.err.println(bank.name() + ": warming up");
-            bank.run(CLIENTS_MAX, Duration.ofSeconds(warmSeconds));
+            bank.load(CLIENTS_MAX).run(Duration.ofSeconds(warmSeconds));
         }
-        var results = new LinkedHashMap<String, List<Turn>>();
-        for (var turn = 1; turn <= turns; turn++) {
-            System.err.println("turn " + turn + " of " + turns);
-            for (var clients : List.of(CLIENTS_MAX, 1))
-                for (var bank : banks)
-                    results.computeIfAbsent(bank.name() + " c=" + clients, first -> new ArrayList<>())
-                            .add(bank.run(clients, Duration.ofSeconds(seconds)));
-        }
-        results.forEach((name, all) -> System.out.println(report.add(Turn.medians(name, all))));
+        var rounds = new Rounds();
+        var numbers = List.of(CLIENTS_MAX, 1);
+        for (var clients : numbers)
+            for (var bank : banks)
+                rounds.add(
+                        bank.name() + " c=" + clients,
+                        () -> bank.load(clients).run(Duration.ofMillis(500), Duration.ofSeconds(seconds)));
+        rounds.run(turns);
+        rounds.medians().forEach(medians -> System.out.println(report.add(medians)));
+        for (var clients : numbers)
+            for (var other : banks.stream().skip(1).toList()) {
+                var first = banks.get(0).name() + " c=" + clients;
+                System.out.println(first + " has " + rounds.ratio(first, other.name() + " c=" + clients, "per s")
+                        + " of the rate of " + other.name());
+            }
     }
 }

@@ -6,6 +6,10 @@ import java.util.function.ToDoubleFunction;
 
 /** One run of a load, with the CPU time that the servers used for it. */
 record Turn(WrkRun.Result result, Duration processor) {
+    double figure(String name) {
+        return medians("", List.of(this)).figure(name);
+    }
+
     /** Returns the median of each figure. */
     static Measurement medians(String name, List<Turn> turns) {
         return Measurement.of(name)

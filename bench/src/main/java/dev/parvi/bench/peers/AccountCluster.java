@@ -8,12 +8,18 @@ import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.TestNode;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,12 +30,27 @@ public final class AccountCluster implements AutoCloseable {
 
     private static final String OUTBOUND = "pekko.remote.artery.advanced.tcp.outbound-client-hostname=";
 
+    private static final List<String> PARVI_SUSPENDED = List.of(
+            "parvi.sharding.passivate-after=2h",
+            "parvi.node.failure.acceptable-pause=1h",
+            "parvi.node.failure.stable-after=1h",
+            "parvi.node.failure.unstable-after=3h");
+
+    /** By default, the projection would be up to eight seconds behind, and do its work after the turn. */
+    private static final List<String> PEKKO_SUSPENDED = List.of(
+            "-Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=1h",
+            "-Dpekko.cluster.sharding.passivation.default-idle-strategy.idle-entity.timeout=2h",
+            "-Ddatastax-java-driver.advanced.heartbeat.interval=2h",
+            "-Dpekko.persistence.cassandra.events-by-tag.eventual-consistency-delay=200ms",
+            "-Dpekko.persistence.cassandra.query.refresh-interval=500ms");
+
     private final Processes processes;
     private final CassandraServers ring;
     private final String keyspace;
     private final List<Integer> ports = freePorts();
     private IntFunction<List<String>> launchers = node -> List.of();
     private boolean isApart;
+    private boolean takesTurns;
 
     public AccountCluster(Path folder, CassandraServers ring, String keyspace) throws IOException {
         this.processes = new Processes(Files.createDirectories(folder));
@@ -47,21 +68,67 @@ public final class AccountCluster implements AutoCloseable {
         isApart = true;
     }
 
+    /** Lets the nodes start apart and with both compilers, and with timeouts that allow {@link #suspend}. Pekko then runs its projection. */
+    public void takeTurns() {
+        isApart = true;
+        takesTurns = true;
+    }
+
+    /** Stops the nodes, so that they take no CPU time from the turn of another cluster. */
+    public void suspend() {
+        signal("STOP");
+    }
+
+    public void resume() {
+        signal("CONT");
+    }
+
+    private void signal(String name) {
+        var pids = nodes().stream().map(node -> " " + node.pid()).collect(Collectors.joining());
+        try {
+            new ProcessBuilder("sh", "-c", "kill -s " + name + pids)
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     /** Returns the address of a node that is kept apart. */
     public static String hostOf(int node) {
         return "127.0.1." + (node + 1);
     }
 
     /** @param classPath has the release and its samples */
-    public void startParvi(String classPath, boolean projects) throws IOException, InterruptedException {
-        var all = projects ? classPath + File.pathSeparator + projection() : classPath;
-        if (isApart) all += File.pathSeparator + greedyEntity();
+    public void startParvi(String classPath) throws IOException, InterruptedException {
+        var all = isApart ? classPath + File.pathSeparator + greedyEntity() : classPath;
+        startParvi(node -> java(node, List.of("-cp", all, Parvi.class.getName())), List.of());
+    }
+
+    /** Starts the nodes with the launcher and the samples of an installation. */
+    public void startInstalled(Path home, boolean projects) throws IOException, InterruptedException {
+        var command = List.of(
+                "env",
+                "PARVI_JAVA_OPTS=" + Processes.JVM.get(0),
+                home.resolve("bin/parvi").toString());
+        startParvi(
+                node -> command,
+                projects
+                        ? List.of(
+                                "--entities",
+                                home.resolve("samples").toString(),
+                                "--entities",
+                                projection().toString())
+                        : List.of());
+    }
+
+    private void startParvi(IntFunction<List<String>> command, List<String> options)
+            throws IOException, InterruptedException {
         var management = freePorts();
         for (var n = 0; n < NODES; n++) {
-            var arguments = new ArrayList<>(List.of(
-                    "-cp",
-                    all,
-                    Parvi.class.getName(),
+            var arguments = new ArrayList<>(command.apply(n));
+            arguments.addAll(List.of(
                     "run",
                     "--port",
                     "" + ports.get(n),
@@ -74,7 +141,9 @@ public final class AccountCluster implements AutoCloseable {
                     "--set=parvi.persistence.auto-migrate=on",
                     "--set=parvi.node.formation.nodes=" + NODES));
             if (isApart) arguments.addAll(parviApart(n, management));
-            start(n, arguments);
+            if (takesTurns) PARVI_SUSPENDED.forEach(setting -> arguments.add("--set=" + setting));
+            arguments.addAll(options);
+            processes.start(arguments.toArray(String[]::new));
             // Only one node at a time can create Cassandra's tables.
             if (n == 0) processes.awaitAnswer("GET", urls().get(0) + "/openapi.json", "");
         }
@@ -120,23 +189,20 @@ public final class AccountCluster implements AutoCloseable {
     }
 
     private Path projection() throws IOException {
-        var name = DepositCount.class.getSimpleName() + ".class";
-        try (var bytes = Objects.requireNonNull(DepositCount.class.getResourceAsStream(name))) {
-            Files.copy(
-                    bytes,
-                    processes
-                            .folder("projection/"
-                                    + DepositCount.class.getPackageName().replace('.', '/'))
-                            .resolve(name));
+        var name = DepositCount.class.getName().replace('.', '/') + ".class";
+        try (var jar = new JarOutputStream(
+                        Files.newOutputStream(processes.folder("projection").resolve("count.jar")));
+                var bytes = Objects.requireNonNull(DepositCount.class.getResourceAsStream("/" + name))) {
+            jar.putNextEntry(new JarEntry(name));
+            bytes.transferTo(jar);
+            jar.putNextEntry(new JarEntry("META-INF/services/" + EventConsumer.class.getName()));
+            jar.write(DepositCount.class.getName().getBytes(StandardCharsets.UTF_8));
         }
-        Files.writeString(
-                processes.folder("projection/META-INF/services").resolve(EventConsumer.class.getName()),
-                DepositCount.class.getName());
         return processes.folder("projection");
     }
 
     /** The keyspace must have the plugin's tables, and one for offsets. */
-    public void startPekko(boolean tags, boolean projects) throws IOException, InterruptedException {
+    public void startPekko(boolean tags) throws IOException, InterruptedException {
         var seed = TestNode.freePort();
         for (var n = 0; n < NODES; n++) {
             var arguments = new ArrayList<>(List.of(
@@ -156,18 +222,23 @@ public final class AccountCluster implements AutoCloseable {
                     PlainPekko.class.getName(),
                     "" + ports.get(n),
                     tags ? "" + NODES : "0"));
-            if (projects) arguments.add("" + n);
+            if (takesTurns) arguments.add("" + n);
             if (isApart) arguments.addAll(arguments.indexOf("-cp"), pekkoApart(n, seed));
-            start(n, arguments);
+            if (takesTurns) arguments.addAll(arguments.indexOf("-cp"), PEKKO_SUSPENDED);
+            processes.start(java(n, arguments).toArray(String[]::new));
         }
         var first = PeerRequest.DEPOSIT.of("first");
         for (var url : urls()) processes.awaitAnswer(first.method(), url + first.path(), first.body());
     }
 
-    private void start(int node, List<String> arguments) throws IOException {
-        processes.start(Stream.of(launchers.apply(node), List.of(Processes.JAVA), Processes.jvmOfNode(NODES), arguments)
+    private List<String> java(int node, List<String> arguments) {
+        return Stream.of(
+                        launchers.apply(node),
+                        List.of(Processes.JAVA),
+                        Processes.jvmOfNode(takesTurns ? 1 : NODES),
+                        arguments)
                 .flatMap(List::stream)
-                .toArray(String[]::new));
+                .toList();
     }
 
     private static List<Integer> freePorts() throws IOException {
@@ -188,10 +259,24 @@ public final class AccountCluster implements AutoCloseable {
         return processes.programs();
     }
 
-    /** Returns about how many events the projection has had. */
-    public long projected() throws IOException {
+    /** Returns the delays of every hundredth event of the projection so far, in milliseconds. */
+    public List<Long> projectionDelays() {
         try (var lines = Files.lines(processes.log())) {
-            return DepositCount.STEP * lines.filter(DepositCount.LINE::equals).count();
+            return lines.filter(line -> line.matches(DepositCount.LINE + "\\d+"))
+                    .map(line -> Long.parseLong(line.substring(DepositCount.LINE.length())))
+                    .toList();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Waits until the projection has come to rest, and returns its {@link #projectionDelays}. */
+    public List<Long> awaitProjection() {
+        for (var known = projectionDelays(); ; ) {
+            LockSupport.parkNanos(Duration.ofMillis(1_500).toNanos());
+            var now = projectionDelays();
+            if (now.size() == known.size()) return now;
+            known = now;
         }
     }
 

@@ -7,15 +7,16 @@ import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountEvent;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The projection of both sides. It only counts, so that the delivery is measured, and prints a line for every hundredth event. */
+/** The projection of both sides. It only counts, so that the delivery is measured, and prints the delay of every hundredth event. */
 public final class DepositCount extends EventConsumer<AccountEvent> {
-    static final int STEP = 100;
-    static final String LINE = "projected";
+    private static final int STEP = 100;
+    static final String LINE = "projected after ms: ";
 
     private static final AtomicLong COUNT = new AtomicLong();
 
-    static void add() {
-        if (COUNT.incrementAndGet() % STEP == 0) System.out.println(LINE);
+    static void add(long eventMillis) {
+        if (COUNT.incrementAndGet() % STEP == 0)
+            System.out.println(LINE + Math.max(0, System.currentTimeMillis() - eventMillis));
     }
 
     @Override
@@ -25,6 +26,6 @@ public final class DepositCount extends EventConsumer<AccountEvent> {
 
     @Override
     protected void accept(AccountEvent event, EventContext context) {
-        add();
+        add(context.time().toEpochMilli());
     }
 }

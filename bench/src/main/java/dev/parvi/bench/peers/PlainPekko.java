@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.bench.meters.Meters;
 import dev.parvi.bench.plain.PlainDeposit;
+import dev.parvi.samples.bank.Balance;
+import dev.parvi.samples.bank.DepositRequest;
 import dev.parvi.samples.bank.Deposited;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,8 +21,10 @@ import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -43,6 +47,14 @@ public final class PlainPekko extends AllDirectives {
     /** The account whose code fills the heap. */
     public static final String GREEDY = "greedy";
 
+    /** The start of the ids whose events are projected. */
+    public static final String PROJECTED = "p";
+
+    /** The start of the ids whose events get no tag. */
+    public static final String UNTAGGED = "u";
+
+    private static final ContentType.Binary PROTOBUF =
+            ContentTypes.create(MediaTypes.applicationBinary("protobuf", true));
     private static final int SHARDS = 128;
     private static final int SNAPSHOT_EVENTS = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -74,29 +86,41 @@ public final class PlainPekko extends AllDirectives {
                 .bind(node.route())
                 .toCompletableFuture()
                 .join();
-        if (arguments.length > 2) node.project(arguments[2]);
+        if (arguments.length > 2) node.project(PROJECTED + arguments[2]);
     }
 
     private Route route() {
         return post(() -> path(
                 PathMatchers.segment("account").slash(PathMatchers.segment()).slash("deposit"),
-                id -> entity(Unmarshaller.entityToString(), body -> completeWithFuture(deposit(id, body)))));
+                id -> extractRequestEntity(body -> entity(
+                        Unmarshaller.entityToByteArray(),
+                        bytes -> completeWithFuture(deposit(
+                                id,
+                                bytes,
+                                body.getContentType().mediaType().subType().equals("protobuf")))))));
     }
 
-    private CompletionStage<HttpResponse> deposit(String id, String body) {
+    /** The Java client of the benchmark sends Protobuf, and other loads send JSON. */
+    private CompletionStage<HttpResponse> deposit(String id, byte[] body, boolean isProtobuf) {
         try {
-            var command = PlainDeposit.newBuilder()
-                    .setId(id)
-                    .setAmount(JSON.readTree(body).path("amount").asLong())
-                    .build();
+            var amount = isProtobuf
+                    ? DepositRequest.parseFrom(body).getAmount()
+                    : JSON.readTree(body).path("amount").asLong();
+            var command = PlainDeposit.newBuilder().setId(id).setAmount(amount).build();
             return Patterns.ask(region, command, TIMEOUT)
-                    .thenApplyAsync(
-                            balance -> HttpResponse.create()
-                                    .withEntity(ContentTypes.APPLICATION_JSON, "{\"balance\":" + balance + "}"),
-                            system.dispatcher());
+                    .thenApplyAsync(balance -> reply((Long) balance, isProtobuf), system.dispatcher());
         } catch (IOException malformed) {
             return CompletableFuture.completedFuture(HttpResponse.create().withStatus(400));
         }
+    }
+
+    private static HttpResponse reply(long balance, boolean isProtobuf) {
+        return isProtobuf
+                ? HttpResponse.create()
+                        .withEntity(
+                                PROTOBUF,
+                                Balance.newBuilder().setBalance(balance).build().toByteArray())
+                : HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, "{\"balance\":" + balance + "}");
     }
 
     /** Stores its offset as often as Pekko Projections does by default. */
@@ -106,8 +130,9 @@ public final class PlainPekko extends AllDirectives {
         var table = system.settings().config().getString("pekko.persistence.cassandra.journal.keyspace") + ".offsets";
         journal.eventsByTag(tag, journal.timeBasedUUIDFrom(System.currentTimeMillis()))
                 .map(envelope -> {
-                    DepositCount.add();
-                    return ((TimeBasedUUID) envelope.offset()).value();
+                    var offset = (TimeBasedUUID) envelope.offset();
+                    DepositCount.add(journal.timestampFrom(offset));
+                    return offset.value();
                 })
                 .groupedWithin(100, Duration.ofMillis(500))
                 .mapAsync(
@@ -154,10 +179,12 @@ public final class PlainPekko extends AllDirectives {
         private void deposit(PlainDeposit command) {
             if (command.getId().equals(GREEDY)) throw Meters.fillHeap();
             var event = Deposited.newBuilder().setAmount(command.getAmount()).build();
-            Object stored = tags == 0
+            var id = persistenceId();
+            Object stored = tags == 0 || id.startsWith(UNTAGGED)
                     ? event
                     : new Tagged(
-                            event, Set.of("" + Math.floorMod(persistenceId().hashCode(), tags)));
+                            event,
+                            Set.of((id.startsWith(PROJECTED) ? PROJECTED : "") + Math.floorMod(id.hashCode(), tags)));
             persist(stored, done -> {
                 balance += event.getAmount();
                 getSender().tell(balance, ActorRef.noSender());

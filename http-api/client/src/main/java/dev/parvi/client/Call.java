@@ -1,6 +1,7 @@
 package dev.parvi.client;
 
 import com.google.protobuf.Empty;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Locale;
@@ -192,8 +193,8 @@ record Call<R>(
      *
      * @param unchanged the revision of a reply that has not met the condition, or {@link #ANY_REVISION}
      */
-    HttpRequest request(int node, Duration attempt, long unchanged) {
-        var request = HttpRequest.newBuilder(parvi.nodes().resolve(node, path))
+    HttpRequest request(String node, Duration attempt, long unchanged) {
+        var request = HttpRequest.newBuilder(URI.create(node + path))
                 .setHeader("Request-Timeout", seconds(Backoff.atNode(attempt)));
         if (!mediaType.isEmpty()) request.setHeader("Accept", mediaType);
         if (body == null) request.method(method, HttpRequest.BodyPublishers.noBody());
@@ -206,7 +207,7 @@ record Call<R>(
         if (unchanged != ANY_REVISION)
             request.setHeader("If-None-Match", "\"" + unchanged + "\"")
                     .setHeader("Prefer", "wait=" + (attempt.toSeconds() + 1));
-        if (receiver != null && parvi.nodes().size() > 1) request.setHeader(Owners.HEADER, "?1");
+        if (receiver != null && parvi.nodes().all().size() > 1) request.setHeader(Owners.HEADER, "?1");
         parvi.addHeaders(request);
         return request.build();
     }

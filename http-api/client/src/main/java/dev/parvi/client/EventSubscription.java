@@ -2,6 +2,7 @@ package dev.parvi.client;
 
 import static java.util.Objects.requireNonNull;
 
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -117,7 +118,7 @@ final class EventSubscription<E> implements Flow.Subscription {
     private void connect() {
         // Nodes treat a client that accepts only streams as a browser, and refuse it with an empty stream instead of a
         // problem.
-        var request = HttpRequest.newBuilder(parvi.nodes().resolve(nodes.current(), position.path()))
+        var request = HttpRequest.newBuilder(URI.create(nodes.select() + position.path()))
                 .setHeader("Accept", "text/event-stream, application/problem+json");
         parvi.addHeaders(request);
         position.addTo(request);

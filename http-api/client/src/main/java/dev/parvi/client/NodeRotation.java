@@ -1,47 +1,56 @@
 package dev.parvi.client;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the nodes for one call and observes the delay of each. Not thread-safe. */
 final class NodeRotation {
     private final Nodes nodes;
-    private final long[] pauseEnds;
-    private final boolean[] pauses;
-    private int current;
+    private final Map<String, Long> pauseEnds = new HashMap<>();
+    private final Owners.@Nullable Receiver receiver;
+    private String current = "";
 
     /** @param receiver the first attempt goes to its owner, if that is known */
     NodeRotation(Nodes nodes, Owners.@Nullable Receiver receiver) {
         this.nodes = nodes;
-        this.pauseEnds = new long[nodes.size()];
-        this.pauses = new boolean[nodes.size()];
-        this.current = nodes.owners().of(receiver, nodes.preferred());
+        this.receiver = receiver;
     }
 
-    /** Returns the next node to use. */
-    int current() {
+    /** Selects the node for an attempt. That is the {@link #current} one, unless it is no longer among the nodes. */
+    String select() {
+        var all = nodes.all();
+        if (!all.contains(current)) current = nodes.owners().of(receiver, all).orElseGet(nodes::preferred);
+        return current;
+    }
+
+    /** Returns the node of the last attempt, or of the next one after {@link #leave}. */
+    String current() {
         return current;
     }
 
     /** Returns the delay before the next node may be used. */
     Duration pause(long nowNanos) {
-        var left = pauses[current] ? pauseEnds[current] - nowNanos : 0;
-        return Duration.ofNanos(Math.max(0, left));
+        return Duration.ofNanos(Math.max(0, pauseEnds.getOrDefault(current, nowNanos) - nowNanos));
     }
 
     /** Avoids the current node for this time, and selects the node that is available first. */
     void leave(Duration pause, long nowNanos) {
-        pauses[current] = true;
-        pauseEnds[current] = nowNanos + pause.toNanos();
-        var left = current;
-        for (var step = 1; step < nodes.size(); step++) {
-            var other = (left + step) % nodes.size();
+        var all = nodes.all();
+        pauseEnds.keySet().retainAll(all);
+        pauseEnds.put(current, nowNanos + pause.toNanos());
+        var left = all.indexOf(current);
+        if (left < 0) current = all.get(0);
+        for (var step = 1; step < all.size(); step++) {
+            var other = all.get((Math.max(0, left) + step) % all.size());
             if (isBefore(other, current)) current = other;
         }
     }
 
-    private boolean isBefore(int node, int other) {
-        if (!pauses[node]) return pauses[other];
-        return pauses[other] && pauseEnds[node] - pauseEnds[other] < 0;
+    private boolean isBefore(String node, String other) {
+        var end = pauseEnds.get(node);
+        var otherEnd = pauseEnds.get(other);
+        return otherEnd != null && (end == null || end - otherEnd < 0);
     }
 }

@@ -4,38 +4,56 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** The nodes of a client. All calls use the same node until it fails, because it has open connections. */
+/** The nodes of a client, each known by its base URL. All calls without a known owner use the same node until it fails, because it has open connections. */
 final class Nodes {
-    private final List<String> bases;
-    private final AtomicInteger preferred;
+    private final Supplier<List<String>> bases;
+    private final boolean areDiscovered;
+    private final AtomicInteger preferred =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt());
     private final Owners owners = new Owners();
 
     Nodes(List<URI> nodes) {
-        this.bases = nodes.stream()
-                .map(node -> node.toString().replaceFirst("/+$", ""))
-                .toList();
-        this.preferred = new AtomicInteger(ThreadLocalRandom.current().nextInt(nodes.size()));
+        var fixed = nodes.stream().map(Nodes::baseOf).distinct().toList();
+        this.bases = () -> fixed;
+        this.areDiscovered = false;
+    }
+
+    Nodes(ServiceAddresses service) {
+        this.bases = service;
+        this.areDiscovered = true;
+    }
+
+    static String baseOf(URI node) {
+        return node.toString().replaceFirst("/+$", "");
     }
 
     Owners owners() {
         return owners;
     }
 
-    int size() {
-        return bases.size();
+    /** Returns the current nodes, at least one. */
+    List<String> all() {
+        return bases.get();
     }
 
-    int preferred() {
-        return preferred.get();
+    String preferred() {
+        return at(preferred.get());
+    }
+
+    private String at(int place) {
+        var all = all();
+        return all.get(Math.floorMod(place, all.size()));
     }
 
     /** Directs new calls to the next node. */
-    void avoid(int node) {
-        preferred.compareAndSet(node, (node + 1) % size());
+    void avoid(String node) {
+        preferred.updateAndGet(place -> at(place).equals(node) ? place + 1 : place);
     }
 
-    URI resolve(int node, String path) {
-        return URI.create(bases.get(node) + path);
+    /** The name of a headless service also has the nodes that are starting or stopping. */
+    void onUnavailable(String node) {
+        if (areDiscovered) avoid(node);
     }
 }

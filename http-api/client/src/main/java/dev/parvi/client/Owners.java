@@ -1,6 +1,8 @@
 package dev.parvi.client;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns from responses which of the configured nodes owns which shard. This is only a guess, because any node forwards a request. Nodes are known by
+ * Learns from responses which of the client's nodes owns which shard. This is only a guess, because any node forwards a request. Nodes are known by
  * names and not by addresses, so no response can direct a request elsewhere. Thread-safe.
  */
 final class Owners {
@@ -19,8 +21,8 @@ final class Owners {
             Pattern.compile("node=(\\w{1,16})(?:, owner=(\\w{1,16}), shards=([1-9]\\d{0,5}))?");
     private static final long SEARCH_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The places in the list of nodes, by name. */
-    private final Map<String, Integer> nodes = new ConcurrentHashMap<>();
+    /** The base URLs of nodes, by name. */
+    private final Map<String, String> nodes = new ConcurrentHashMap<>();
 
     private final Map<Shard, String> owners = new ConcurrentHashMap<>();
     private final AtomicLong searchedNanos = new AtomicLong(System.nanoTime() - SEARCH_EVERY_NANOS);
@@ -31,10 +33,12 @@ final class Owners {
 
     private record Shard(String kind, int number) {}
 
-    /** Returns the place of the node that probably owns the entity, or the other one. */
-    int of(@Nullable Receiver receiver, int otherwise) {
-        var owner = receiver == null ? null : owners.get(shardOf(receiver));
-        return owner == null ? otherwise : nodes.getOrDefault(owner, otherwise);
+    /** Returns the one of these nodes that probably owns the entity. */
+    Optional<String> of(@Nullable Receiver receiver, List<String> all) {
+        return Optional.ofNullable(receiver)
+                .map(known -> owners.get(shardOf(known)))
+                .map(nodes::get)
+                .filter(all::contains);
     }
 
     /** The function of the nodes. */
@@ -44,29 +48,29 @@ final class Owners {
     }
 
     /** Takes the header of a response. Returns true if it is time to ask the nodes without a name for theirs. */
-    boolean learn(int node, @Nullable Receiver receiver, String header) {
+    boolean learn(String node, List<String> all, @Nullable Receiver receiver, String header) {
         var parts = PLACEMENT.matcher(header);
         if (!parts.matches()) return false;
-        if (nodes.getOrDefault(parts.group(1), -1) != node) {
-            forget(node);
+        if (!node.equals(nodes.get(parts.group(1)))) {
+            nodes.values().removeIf(other -> other.equals(node) || !all.contains(other));
             nodes.put(parts.group(1), node);
         }
         var owner = parts.group(2);
         if (owner == null || receiver == null) return false;
         shards = Integer.parseInt(parts.group(3));
         owners.put(shardOf(receiver), owner);
-        if (nodes.containsKey(owner)) return false;
+        if (all.contains(nodes.getOrDefault(owner, ""))) return false;
         var searched = searchedNanos.get();
         return System.nanoTime() - searched >= SEARCH_EVERY_NANOS
                 && searchedNanos.compareAndSet(searched, System.nanoTime());
     }
 
-    boolean knows(int node) {
+    boolean knows(String node) {
         return nodes.containsValue(node);
     }
 
     /** Sends no requests to this node because of their entities, until it has answered again. */
-    void forget(int node) {
+    void forget(String node) {
         nodes.values().remove(node);
     }
 }

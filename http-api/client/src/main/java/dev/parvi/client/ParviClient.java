@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import dev.parvi.transcoding.Binding;
 import dev.parvi.transcoding.PathTemplate;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,16 +54,25 @@ public final class ParviClient implements AutoCloseable {
     private final Set<Runnable> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    private ParviClient(ClientOptions options, Supplier<String> token) {
+    /** @param resolver null if the options list all nodes */
+    ParviClient(ClientOptions options, Supplier<String> token, ServiceAddresses.@Nullable Resolver resolver) {
         this.options = options;
         this.token = token;
-        this.nodes = new Nodes(options.nodes());
         this.executor = threads();
         var builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(options.connectTimeout())
                 .executor(executor);
         if (options.tls() != null) builder.sslContext(options.tls());
+        if (resolver == null) this.nodes = new Nodes(options.nodes());
+        else {
+            if (options.nodes().size() > 1)
+                throw new IllegalArgumentException("nodes: specify only the name of the service");
+            var service = options.nodes().get(0);
+            this.nodes = new Nodes(new ServiceAddresses(service, resolver, executor, System::nanoTime));
+            // The JVM's exceptions from its proxy name hosts, and would not match their addresses.
+            builder.proxy(HttpClient.Builder.NO_PROXY).sslContext(ServiceTls.of(options.tls(), service.getHost()));
+        }
         this.http = builder.build();
     }
 
@@ -77,7 +86,7 @@ public final class ParviClient implements AutoCloseable {
     }
 
     public static ParviClient connect(ClientOptions options) {
-        return new ParviClient(options, () -> "");
+        return connect(options, () -> "");
     }
 
     /**
@@ -86,7 +95,35 @@ public final class ParviClient implements AutoCloseable {
      * @param token returns the current token. It is called for each attempt, because tokens expire, and must not block. Empty: none
      */
     public static ParviClient connect(ClientOptions options, Supplier<String> token) {
-        return new ParviClient(options, token);
+        return new ParviClient(options, token, null);
+    }
+
+    /**
+     * Creates a client for all addresses of a name, such as {@code http://parvi-nodes:8080} for a headless service of Kubernetes. It follows changes of
+     * these addresses, uses no others, and no proxy. With {@code https}, each node needs a certificate for that name.
+     *
+     * @throws IllegalArgumentException if the URL is not an {@code http} or {@code https} URL with a host
+     */
+    public static ParviClient discover(URI service) {
+        return discover(ClientOptions.of(service));
+    }
+
+    /**
+     * Does the same as {@link #discover(URI)}, for the only node of the options.
+     *
+     * @throws IllegalArgumentException if they have several
+     */
+    public static ParviClient discover(ClientOptions options) {
+        return discover(options, () -> "");
+    }
+
+    /**
+     * Does the same as {@link #discover(ClientOptions)}, and signs in like {@link #connect(ClientOptions, Supplier)}.
+     *
+     * @throws IllegalArgumentException if the options have several nodes
+     */
+    public static ParviClient discover(ClientOptions options, Supplier<String> token) {
+        return new ParviClient(options, token, InetAddress::getAllByName);
     }
 
     /**
@@ -248,19 +285,17 @@ public final class ParviClient implements AutoCloseable {
     }
 
     /** Takes what a response says about owners. Unknown nodes are asked in the background, so that no call waits for one that is down. */
-    void learn(int node, Owners.@Nullable Receiver receiver, AttemptResponse answer) {
-        if (!nodes.owners().learn(node, receiver, answer.placement())) return;
-        IntStream.range(0, nodes.size())
-                .filter(other -> !nodes.owners().knows(other))
-                .forEach(other -> {
-                    var request = HttpRequest.newBuilder(nodes.resolve(other, "/"))
-                            .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
-                            .timeout(options.connectTimeout())
-                            .setHeader(Owners.HEADER, "?1");
-                    options.headers().forEach(request::setHeader);
-                    var unused =
-                            exchange(request.build()).thenAcceptAsync(named -> learn(other, null, named), executor);
-                });
+    void learn(String node, Owners.@Nullable Receiver receiver, AttemptResponse answer) {
+        var all = nodes.all();
+        if (!nodes.owners().learn(node, all, receiver, answer.placement())) return;
+        all.stream().filter(other -> !nodes.owners().knows(other)).forEach(other -> {
+            var request = HttpRequest.newBuilder(URI.create(other + "/"))
+                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                    .timeout(options.connectTimeout())
+                    .setHeader(Owners.HEADER, "?1");
+            options.headers().forEach(request::setHeader);
+            var unused = exchange(request.build()).thenAcceptAsync(named -> learn(other, null, named), executor);
+        });
     }
 
     Executor executor() {

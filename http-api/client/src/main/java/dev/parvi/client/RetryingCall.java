@@ -73,7 +73,7 @@ final class RetryingCall<R> {
         var time = Backoff.attempt(left);
         HttpRequest request;
         try {
-            request = call.request(nodes.current(), time, unchanged);
+            request = call.request(nodes.select(), time, unchanged);
         } catch (RuntimeException noToken) {
             fail(noToken);
             return;
@@ -108,7 +108,10 @@ final class RetryingCall<R> {
                 isUnknown = true;
                 giveUp();
             }
-            case AGAIN -> again(answer.retryAfter());
+            case AGAIN -> {
+                parvi.nodes().onUnavailable(nodes.current());
+                again(answer.retryAfter());
+            }
             case AGAIN_UNKNOWN -> {
                 isUnknown = true;
                 again(answer.retryAfter());

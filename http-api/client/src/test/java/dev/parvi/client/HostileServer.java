@@ -40,14 +40,19 @@ final class HostileServer implements AutoCloseable {
     static HostileServer playing(Act... script) {
         try {
             var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            var hostile = new HostileServer(List.of(script), HttpServer.create(address, 50));
-            hostile.server.setExecutor(hostile.threads);
-            hostile.server.createContext("/", hostile::handle);
-            hostile.server.start();
-            return hostile;
+            return playing(HttpServer.create(address, 50), script);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** Starts a server that is already bound. */
+    static HostileServer playing(HttpServer server, Act... script) {
+        var hostile = new HostileServer(List.of(script), server);
+        server.setExecutor(hostile.threads);
+        server.createContext("/", hostile::handle);
+        server.start();
+        return hostile;
     }
 
     URI url() {

@@ -312,7 +312,7 @@ final class RetryIT {
     void a_stopped_node_is_skipped_without_a_pause() throws IOException {
         try (var good = HostileServer.playing(balance(100, 1));
                 var parvi = ParviClient.connect(nodes(20, good.url()))) {
-            while (parvi.nodes().preferred() != 0)
+            while (!parvi.nodes().preferred().equals(parvi.nodes().all().get(0)))
                 parvi.nodes().avoid(parvi.nodes().preferred());
 
             // Twenty pauses would take at least 38 seconds.
