@@ -160,7 +160,7 @@ public record CheckedMapping(
         return callOptional(persistenceId, () -> mapping.oldEntity(target));
     }
 
-    <T> Optional<T> callOptional(String place, Supplier<T> method) {
+    private <T> Optional<T> callOptional(String place, Supplier<T> method) {
         return call(place, () -> {
             try {
                 return Optional.of(method.get());

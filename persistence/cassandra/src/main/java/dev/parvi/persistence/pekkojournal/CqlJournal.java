@@ -128,6 +128,11 @@ final class CqlJournal implements JournalTables {
     }
 
     @Override
+    public boolean hasMarksAmongEvents() {
+        return false;
+    }
+
+    @Override
     public SnapshotTable snapshots() {
         return snapshots;
     }

@@ -33,7 +33,7 @@ final class CqlTags implements TagIndex {
 
     /** Cassandra orders these UUIDs by time, and then by the signed bytes of the rest. */
     static TaggedEvent event(String tag, String persistenceId, UUID timestamp) {
-        return new TaggedEvent(tag, persistenceId, positionOf(timestamp), Uuids.unixTimestamp(timestamp));
+        return new TaggedEvent(tag, persistenceId, positionOf(timestamp), Uuids.unixTimestamp(timestamp), false);
     }
 
     private static BigInteger positionOf(UUID timestamp) {

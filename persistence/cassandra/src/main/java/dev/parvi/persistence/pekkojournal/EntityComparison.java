@@ -29,11 +29,7 @@ final class EntityComparison implements MissingEvents.Listener {
         this.target = missing.target();
         this.state = new ImportedState(missing.mapping(), target, history.persistenceId());
         this.atSnapshot = state.state();
-        // A snapshot before deleted events may describe a state that the entity never has.
-        this.snapshot = history.snapshots()
-                .newestUpTo(history.persistenceId(), Long.MAX_VALUE)
-                .filter(found -> found.sequenceNr() >= history.missingTo())
-                .orElse(null);
+        this.snapshot = history.latestSnapshot().orElse(null);
     }
 
     /** Judges the copy together with the events that it lacks. Throws {@link NotImported} if a pass would refuse it, or if it differs. */
@@ -41,14 +37,11 @@ final class EntityComparison implements MissingEvents.Listener {
         var last = missing.checkAll(this);
         if (new LastState(history, missing.mapping(), target).check(last, state::state))
             return new Judged(Verdict.AGREES, "");
-        if (snapshot == null) return notCompared("there is no snapshot for " + target.persistenceId());
+        if (snapshot == null || snapshot.sequenceNr() > last && history.hasGrownBeyond(last))
+            return notCompared("there is no snapshot for " + target.persistenceId());
         var place = CheckedMapping.placeOf(snapshot);
-        var agrees = missing.mapping().agrees(target, snapshot, atSnapshot);
-        if (missing.hasDeletedEventsInCopy()) missing.requireAgreement(snapshot, atSnapshot);
-        if (agrees.isEmpty()) return notCompared("the mapping has no method agrees for " + place);
-        if (!agrees.get())
-            throw new NotImported(target.persistenceId() + " differs from " + place + ", where it has "
-                    + LastState.textOf(atSnapshot));
+        if (!missing.requireAgreement(snapshot, atSnapshot))
+            return notCompared("the mapping has no method agrees for " + place);
         if (laterRows() == 0) return new Judged(Verdict.AGREES, "");
         if (!isFromSnapshot) return new Judged(Verdict.AGREES_UP_TO_SNAPSHOT, "");
         return notCompared(

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.pekkojournal;
 
+import com.google.protobuf.Message;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventLog;
@@ -10,10 +11,13 @@ import dev.parvi.protobuf.SnapshotRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Appends the missing events of one entity in batches. The events for one row of the journal are stored together, so a pass can end at any time. */
+/**
+ * Checks an entity, and then appends its missing events in batches. Nothing can remove a wrong copy, so nothing is stored before the check. The events
+ * for one row of the journal are stored together, so a pass can end at any time.
+ */
 final class EntityImport implements MissingEvents.Listener {
     private static final int BATCH_EVENTS = 100;
     private static final long BATCH_BYTES = 256 << 10;
@@ -32,6 +36,13 @@ final class EntityImport implements MissingEvents.Listener {
     private long batchBytes;
     private long head;
     private boolean isChecked;
+
+    /** Whether full batches wait for the check. They are then dropped, and mapped again after it. */
+    private boolean holdsBack;
+
+    private boolean hasDropped;
+    private @Nullable JournalSnapshot snapshot;
+    private @Nullable Message atSnapshot;
 
     /** The revision of the entity's snapshot; negative until the state is loaded. */
     private long snapshotRevision = -1;
@@ -55,22 +66,47 @@ final class EntityImport implements MissingEvents.Listener {
         this.head = copy.imported();
     }
 
-    /** @param acceptsDifference whether the last events are also stored if the state differs. Otherwise, a corrected mapping can often still be used */
+    /** @param acceptsDifference whether the events are also stored if the state differs */
     EntityImport run(boolean acceptsDifference) {
-        var history = missing.history();
-        var newest = missing.hasDeletedEventsInCopy()
-                ? history.snapshots().newestUpTo(persistenceId, Long.MAX_VALUE)
-                : Optional.<JournalSnapshot>empty();
+        var canCheck = !copy.isServed()
+                && missing.mapping().entities().containsKey(missing.target().type());
+        if (canCheck) snapshot = missing.history().latestSnapshot().orElse(null);
+        holdsBack = canCheck
+                && !acceptsDifference
+                && (snapshot != null || missing.mapping().hasOldEntities());
         var last = missing.forEach(this);
-        if (acceptsDifference) flush();
-        isChecked = !copy.isServed()
-                && new LastState(history, missing.mapping(), missing.target()).check(last, () -> loaded().state());
+        if (!holdsBack) flush();
+        if (canCheck) check(last);
+        head = hasDropped ? new EntityImport(missing, snapshots, rows, beforeAppend).storeUpTo(last) : finish();
+        return this;
+    }
+
+    private long storeUpTo(long last) {
+        missing.forEach(ofRow -> {
+            if (ofRow.get(0).getOrigin().getSequenceNr() <= last) onMissing(ofRow);
+        });
+        return finish();
+    }
+
+    private long finish() {
         flush();
-        if (!isChecked)
-            newest.filter(found -> found.sequenceNr() >= history.missingTo()).ifPresent(this::requireAgreement);
         if (head > copy.imported() && head - snapshotRevision >= SNAPSHOT_EVENTS)
             state.snapshot().ifPresent(this::save);
-        return this;
+        return head;
+    }
+
+    private void check(long last) {
+        var history = missing.history();
+        isChecked = new LastState(history, missing.mapping(), missing.target()).check(last, () -> loaded().state());
+        if (isChecked || snapshot == null || snapshot.sequenceNr() > last && history.hasGrownBeyond(last)) return;
+        if (copy.reached() <= snapshot.sequenceNr())
+            missing.requireAgreement(snapshot, atSnapshot == null ? loaded().state() : atSnapshot);
+        // Otherwise, an earlier pass has checked the snapshot, and any change of the rows before it is noticed.
+        else if (history.missingTo() > 0) {
+            var then = new ImportedState(missing.mapping(), missing.target(), persistenceId);
+            then.load(copy, snapshots, snapshot.sequenceNr());
+            missing.requireAgreement(snapshot, then.state());
+        }
     }
 
     /** Returns the number of imported events that the entity has. */
@@ -81,12 +117,6 @@ final class EntityImport implements MissingEvents.Listener {
     /** Returns whether the last state was found to agree with the old entity. */
     boolean isChecked() {
         return isChecked;
-    }
-
-    private void requireAgreement(JournalSnapshot snapshot) {
-        var then = new ImportedState(missing.mapping(), missing.target(), persistenceId);
-        then.load(StoredCopy.of(copy.store(), missing.target(), persistenceId), snapshots, snapshot.sequenceNr());
-        missing.requireAgreement(snapshot, then.state());
     }
 
     private ImportedState loaded() {
@@ -101,13 +131,24 @@ final class EntityImport implements MissingEvents.Listener {
 
     @Override
     public void onMissing(List<JournalRecord> ofRow) {
+        if (atSnapshot == null && snapshot != null && ofRow.get(0).getOrigin().getSequenceNr() > snapshot.sequenceNr())
+            atSnapshot = loaded().state();
         ofRow.forEach(loaded()::apply);
         var bytes = ofRow.stream().mapToLong(JournalRecord::getSerializedSize).sum();
         var limits = copy.store().appendLimits();
         if (batch.size() + ofRow.size() > Math.min(BATCH_EVENTS, limits.recordsMax())
-                || batchBytes + bytes > Math.min(BATCH_BYTES, limits.bytesMax() / 2)) flush();
+                || batchBytes + bytes > Math.min(BATCH_BYTES, limits.bytesMax() / 2)) {
+            if (holdsBack) drop();
+            else flush();
+        }
         batch.addAll(ofRow);
         batchBytes += bytes;
+    }
+
+    private void drop() {
+        hasDropped |= !batch.isEmpty();
+        batch.clear();
+        batchBytes = 0;
     }
 
     private void flush() {

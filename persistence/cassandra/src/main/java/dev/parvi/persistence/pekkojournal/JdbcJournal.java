@@ -83,6 +83,11 @@ final class JdbcJournal implements JournalTables {
     }
 
     @Override
+    public boolean hasMarksAmongEvents() {
+        return true;
+    }
+
+    @Override
     public SnapshotTable snapshots() {
         return snapshots;
     }

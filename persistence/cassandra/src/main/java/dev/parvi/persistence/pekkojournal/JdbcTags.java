@@ -62,12 +62,18 @@ final class JdbcTags implements TagIndex {
     }
 
     private void read(String tag, BigInteger after, Consumer<TaggedEvent> onEvent) {
-        var query = "SELECT j.persistence_id, j.ordering, j.write_timestamp FROM " + journal + " j JOIN " + table
-                + " t ON " + isOfEvent
-                + " WHERE t.tag = ? AND j.ordering > ? AND NOT j.deleted ORDER BY j.ordering LIMIT " + PAGE;
+        var query =
+                "SELECT j.persistence_id, j.ordering, j.write_timestamp, j.deleted FROM " + journal + " j JOIN " + table
+                        + " t ON " + isOfEvent
+                        + " WHERE t.tag = ? AND j.ordering > ? ORDER BY j.ordering LIMIT " + PAGE;
         for (var last = after; ; ) {
             var page = session.search(
-                    row -> new TaggedEvent(tag, row.getString(1), BigInteger.valueOf(row.getLong(2)), row.getLong(3)),
+                    row -> new TaggedEvent(
+                            tag,
+                            row.getString(1),
+                            BigInteger.valueOf(row.getLong(2)),
+                            row.getLong(3),
+                            row.getBoolean(4)),
                     query,
                     tag,
                     last.longValue());

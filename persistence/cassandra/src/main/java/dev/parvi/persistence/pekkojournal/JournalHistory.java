@@ -61,6 +61,10 @@ final class JournalHistory {
      */
     static Optional<JournalHistory> at(JournalTables tables, PekkoJournalSettings settings, JournalScan.Found found) {
         var key = found.key();
+        // The application may have deleted the last event, or added one, since the scan.
+        if (tables.hasMarksAmongEvents() && found.table() != Table.SNAPSHOTS)
+            return Optional.of(of(tables, settings, key.persistenceId()))
+                    .filter(history -> history.hasEvents() || history.deletedTo > 0);
         if (found.table() != Table.MESSAGES)
             return Optional.of(of(tables, settings, key.persistenceId()))
                     .filter(history ->
@@ -97,6 +101,13 @@ final class JournalHistory {
                         .newestUpTo(persistenceId(), Long.MAX_VALUE)
                         .map(JournalSnapshot::sequenceNr)
                         .orElse(0L));
+    }
+
+    /** Returns the newest snapshot. One before deleted events does not count, because it may describe a state that the entity never has. */
+    Optional<JournalSnapshot> latestSnapshot() {
+        return snapshots()
+                .newestUpTo(persistenceId(), Long.MAX_VALUE)
+                .filter(found -> found.sequenceNr() >= missingTo());
     }
 
     SnapshotTable snapshots() {

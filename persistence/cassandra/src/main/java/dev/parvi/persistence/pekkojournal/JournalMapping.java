@@ -103,9 +103,9 @@ public interface JournalMapping {
         /** Returns the state before the first event. */
         S empty();
 
-        /** Returns the state in a snapshot. Without this method, entities that have snapshots are compared only by {@link JournalMapping#agrees}. */
+        /** Returns the state in a snapshot. Without this method, entities that have snapshots are refused. */
         default S restore(JournalSnapshot stored) {
-            throw new CheckedMapping.MissingMethod("restore");
+            throw new CheckedMapping.MissingMethod("restore in its OldEntity");
         }
 
         /** Returns the state after this event. Call the application's own event handler. */

@@ -12,6 +12,9 @@ interface JournalTables extends AutoCloseable {
 
     JournalScan scan();
 
+    /** Returns whether the marks of deletion are among the events, so that a scan finds only one of the two for a persistence id. */
+    boolean hasMarksAmongEvents();
+
     SnapshotTable snapshots();
 
     TagIndex tags();

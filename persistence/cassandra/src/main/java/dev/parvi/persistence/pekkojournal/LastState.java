@@ -12,7 +12,7 @@ record LastState(JournalHistory history, CheckedMapping mapping, Target target) 
     private static final int STATE_LENGTH_MAX = 200;
 
     /**
-     * Returns whether the states agree, or false if the mapping cannot recover the old one. Throws {@link NotImported} if they differ.
+     * Returns whether the states agree, or false if the mapping has no old entity. Throws {@link NotImported} if they differ.
      *
      * @param last the last row that the new state has seen. The application may have stored more since
      */
@@ -23,12 +23,9 @@ record LastState(JournalHistory history, CheckedMapping mapping, Target target) 
 
     private <S> boolean check(OldEntity<S> old, long last, Supplier<Message> current) {
         var snapshot = snapshotFor(last);
-        var first = snapshot.isPresent()
-                ? mapping.callOptional(
-                        CheckedMapping.placeOf(snapshot.get()), () -> new Folded<>(old.restore(snapshot.get())))
-                : Optional.of(mapping.call(history.persistenceId(), () -> new Folded<>(old.empty())));
-        if (first.isEmpty()) return false;
-        var folded = first.get();
+        var folded = snapshot.isPresent()
+                ? mapping.call(CheckedMapping.placeOf(snapshot.get()), () -> new Folded<>(old.restore(snapshot.get())))
+                : mapping.call(history.persistenceId(), () -> new Folded<>(old.empty()));
         history.events(snapshot.map(JournalSnapshot::sequenceNr).orElseGet(history::missingTo), event -> {
             if (event.sequenceNr() <= last)
                 folded.state = mapping.call(

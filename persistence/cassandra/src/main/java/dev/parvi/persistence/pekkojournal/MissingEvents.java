@@ -87,23 +87,23 @@ record MissingEvents(JournalHistory history, CheckedMapping mapping, Target targ
         listener.onMissing(ofRow);
     }
 
-    /** Deleted rows cannot be mapped again. Only a snapshot shows whether a second writer or an earlier mapping has made their copy wrong. */
-    boolean hasDeletedEventsInCopy() {
-        return copy.imported() > 0
-                && !copy.isServed()
-                && history.missingTo() > 0
-                && !mapping.entities().isEmpty();
-    }
-
-    /** @param then the state of the copy after the events of the snapshot */
-    void requireAgreement(JournalSnapshot snapshot, Message then) {
-        boolean agrees = mapping.agrees(target, snapshot, then)
-                .or(() -> mapping.snapshotIfMapped(target, snapshot)
-                        .map(event -> stateAfter(event).equals(then)))
-                .orElse(true);
-        if (!agrees)
-            throw new NotImported(copy.entity() + " differs from " + CheckedMapping.placeOf(snapshot)
-                    + ": a second writer has changed events that are deleted now, or a mapping was wrong");
+    /**
+     * Returns whether the mapping has a method that compares the snapshot. Throws {@link NotImported} if the state differs from it.
+     *
+     * @param then the state after the events of the snapshot
+     */
+    boolean requireAgreement(JournalSnapshot snapshot, Message then) {
+        var agrees = mapping.agrees(target, snapshot, then);
+        // Deleted rows cannot be mapped again. Only a snapshot shows whether a second writer or an earlier mapping has
+        // made their copy wrong.
+        var hasDeleted = history.missingTo() > 0 && !copy.isServed();
+        var byEvent = agrees.isEmpty() && hasDeleted
+                ? mapping.snapshotIfMapped(target, snapshot)
+                : Optional.<JournalRecord>empty();
+        if (agrees.orElseGet(
+                () -> byEvent.map(event -> stateAfter(event).equals(then)).orElse(true))) return agrees.isPresent();
+        throw new NotImported(copy.entity() + " differs from " + CheckedMapping.placeOf(snapshot) + ", where it has "
+                + LastState.textOf(then));
     }
 
     /** Without a snapshot, the application itself applies the remaining events to an empty state. */

@@ -41,6 +41,8 @@ final class ProjectionCheck {
     private final Set<String> unchecked = new TreeSet<>();
     private final Map<String, Set<String>> projectionsByStem = new HashMap<>();
     private final Map<String, List<Reader>> readersByTag = new HashMap<>();
+    private final Set<String> withOtherKeys = new HashSet<>();
+    private boolean hasUnreadable;
     private final Set<String> foundTags = new HashSet<>();
 
     /** The part of the old application that moves. */
@@ -63,6 +65,7 @@ final class ProjectionCheck {
         final BigInteger offset;
         long inJournal;
         long inIndex;
+        boolean hasMissed;
         long oldestMillis = Long.MAX_VALUE;
 
         Reader(String projection, BigInteger offset) {
@@ -79,13 +82,16 @@ final class ProjectionCheck {
         this.readMillis = System.currentTimeMillis();
         var stored = offsets.get();
         stored.offsets().forEach(this::add);
+        hasUnreadable = !stored.unreadable().isEmpty();
         for (var table : stored.unreadable())
-            unchecked.add("the offsets in " + table + " are not checked, because the journal's user may not read them");
+            unchecked.add("the offsets in " + table
+                    + " are not checked, because the journal's user may not read them: grant SELECT");
     }
 
     private void add(StoredOffsets.Offset offset) {
         var tag = scope.tagOf(offset.projection(), offset.key());
         if (tag.isEmpty()) return;
+        if (!tag.get().equals(offset.key())) withOtherKeys.add(offset.projection());
         var position = index.positionOf(offset);
         if (position.isEmpty()) {
             unchecked.add("the projection " + offset.projection()
@@ -117,6 +123,10 @@ final class ProjectionCheck {
         for (var reader : readersOf(event.tag())) {
             if (event.position().compareTo(reader.offset) <= 0 || isLive && event.millis() > readMillis) continue;
             if (!scope.moves(event.persistenceId())) return;
+            if (event.isDeleted()) {
+                reader.hasMissed = true;
+                continue;
+            }
             increment.accept(reader);
             reader.oldestMillis = Math.min(reader.oldestMillis, event.millis());
         }
@@ -131,25 +141,33 @@ final class ProjectionCheck {
         var readers = readersByTag.computeIfAbsent(tag, first -> new ArrayList<>());
         for (var projection : projections)
             if (readers.stream().noneMatch(reader -> reader.projection.equals(projection))
-                    && scope.tagOf(projection, tag).isPresent()) readers.add(new Reader(projection, BigInteger.ZERO));
+                    && (withOtherKeys.contains(projection)
+                            || scope.tagOf(projection, tag).isPresent()))
+                readers.add(new Reader(projection, BigInteger.ZERO));
         return readers;
     }
 
     /** Reads the index, and returns the result. */
     synchronized ProjectionReport finish() {
         if (!projectionsByStem.isEmpty()) readIndex();
-        var backlogs = new TreeMap<String, ProjectionReport.Backlog>();
+        var backlogs = new TreeMap<String, ProjectionBacklog>();
         var current = new TreeSet<String>();
+        var missed = new TreeSet<String>();
         var unknown = new TreeMap<String, String>();
         new TreeMap<>(readersByTag).forEach((tag, readers) -> {
             for (var reader : readers) {
                 var events = Math.max(reader.inJournal, reader.inIndex);
                 current.add(reader.projection);
-                if (!foundTags.contains(tag)) unknown.putIfAbsent(reader.projection, tag);
+                if (!foundTags.contains(tag))
+                    unknown.merge(
+                            reader.projection,
+                            tag,
+                            (first, next) -> first.length() > 200 ? first : first + " or " + next);
+                if (reader.hasMissed) missed.add(reader.projection);
                 if (events > 0)
                     backlogs.merge(
                             reader.projection,
-                            new ProjectionReport.Backlog(
+                            new ProjectionBacklog(
                                     reader.projection, Map.of(tag, events), Instant.ofEpochMilli(reader.oldestMillis)),
                             ProjectionCheck::merged);
             }
@@ -157,10 +175,18 @@ final class ProjectionCheck {
         unknown.forEach((projection, tag) ->
                 unchecked.add("the projection " + projection + " is not checked, because no event has the tag " + tag
                         + ": if its key is not its tag, implement tag in the mapping"));
+        for (var projection : missed)
+            unchecked.add("the application has deleted events before the projection " + projection
+                    + " had handled them, so it never will");
+        current.removeAll(missed);
         current.removeAll(backlogs.keySet());
         current.removeAll(unknown.keySet());
-        var isFailure = backlogs.values().stream()
-                .anyMatch(backlog -> !isLive || backlog.oldest().toEpochMilli() < readMillis - LAG_MAX.toMillis());
+        // Without a mapping, nothing can name the tag of a key.
+        var isFailure = hasUnreadable
+                || !unknown.isEmpty() && !scope.equals(Scope.ALL)
+                || backlogs.values().stream()
+                        .anyMatch(backlog ->
+                                !isLive || backlog.oldest().toEpochMilli() < readMillis - LAG_MAX.toMillis());
         return new ProjectionReport(
                 List.copyOf(backlogs.values()), List.copyOf(current), List.copyOf(unchecked), isFailure);
     }
@@ -175,10 +201,9 @@ final class ProjectionCheck {
         }
     }
 
-    private static ProjectionReport.Backlog merged(ProjectionReport.Backlog one, ProjectionReport.Backlog other) {
+    private static ProjectionBacklog merged(ProjectionBacklog one, ProjectionBacklog other) {
         var events = new TreeMap<>(one.eventsByTag());
         other.eventsByTag().forEach((tag, count) -> events.merge(tag, count, Math::max));
-        return new ProjectionReport.Backlog(
-                one.projection(), events, Collections.min(List.of(one.oldest(), other.oldest())));
+        return new ProjectionBacklog(one.projection(), events, Collections.min(List.of(one.oldest(), other.oldest())));
     }
 }

@@ -7,8 +7,11 @@ import java.util.function.Function;
 
 /** The table from which projections read the events with a tag. */
 interface TagIndex {
-    /** @param position orders the events of a tag, as offsets do */
-    record TaggedEvent(String tag, String persistenceId, BigInteger position, long millis) {}
+    /**
+     * @param position orders the events of a tag, as offsets do
+     * @param isDeleted whether projections can no longer read it
+     */
+    record TaggedEvent(String tag, String persistenceId, BigInteger position, long millis, boolean isDeleted) {}
 
     /** Returns the position of the event with this offset, or an empty result if the offset belongs to another kind of source. */
     Optional<BigInteger> positionOf(StoredOffsets.Offset offset);

@@ -19,7 +19,7 @@ import dev.parvi.persistence.pekkojournal.PekkoJournal;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Pass;
 import dev.parvi.persistence.pekkojournal.PekkoJournalImport.Result;
-import dev.parvi.persistence.pekkojournal.ProjectionReport;
+import dev.parvi.persistence.pekkojournal.ProjectionBacklog;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -144,8 +144,8 @@ final class JdbcPassesIT {
 
     @Test
     void a_dropped_last_event_is_refused_before_it_is_stored() {
-        old.credit(own + "a", 10);
-        old.book(own + "a", new OldWallet.Charged(10, 0));
+        old.credit(own + "a", 110);
+        old.book(own + "a", new OldWallet.Charged(110, 0));
         var dropping = new OwnWallets.Checked(right, own) {
             @Override
             public List<? extends Message> events(Target entity, JournalEvent stored) {
@@ -160,13 +160,13 @@ final class JdbcPassesIT {
         assertThat(verdict)
                 .singleElement()
                 .asString()
-                .contains("it has {cents: 10}, but the old entity has State[cents=0");
+                .contains("it has {cents: 110}, but the old entity has State[cents=0");
         pass(dropping, Pass.LIVE);
         assertThat(findings).isEqualTo(verdict);
         compare(dropping);
         assertThat(findings).isEqualTo(verdict);
 
-        assertThat(pass(mapping(), Pass.LAST).classes().total()).isEqualTo(new EventClasses.Counts(11, 0, 11));
+        assertThat(pass(mapping(), Pass.LAST).classes().total()).isEqualTo(new EventClasses.Counts(111, 0, 111));
         assertThat(isOpen()).isTrue();
     }
 
@@ -185,6 +185,46 @@ final class JdbcPassesIT {
 
         assertThat(List.of(result.withLaterEvents(), result.laterEvents())).containsExactly(1L, 3L);
         assertThat(result.classes().total()).isEqualTo(new EventClasses.Counts(13, 0, 10));
+    }
+
+    @Test
+    void the_first_pass_refuses_a_difference_from_a_snapshot() throws SQLException {
+        old.credit(own + "a", 13);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        server.query("SELECT count(*) FROM snapshot" + of("a")).equals("1"));
+        var wrong = new OwnWallets(right, own) {
+            @Override
+            public boolean agrees(Target entity, JournalSnapshot stored, Message state) {
+                return ((Balance) state).getCents() == 13;
+            }
+        };
+
+        pass(wrong, Pass.LIVE);
+        assertThat(findings).singleElement().asString().contains("differs from the snapshot 10", "{cents: 10}");
+        assertThat(store.head("wallet/a").join()).isZero();
+    }
+
+    @Test
+    void an_entity_whose_last_event_is_deleted_during_the_walk_is_not_skipped() throws SQLException {
+        old.credit(own + "a", 10);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        server.query("SELECT count(*) FROM snapshot" + of("a")).equals("1"));
+        var deleting = new OwnWallets.Checked(right, own) {
+            @Override
+            public Optional<Target> entity(String persistenceId) {
+                try {
+                    if (persistenceId.contains(own))
+                        server.execute("UPDATE event_journal SET deleted = true" + of("a"));
+                } catch (SQLException failure) {
+                    throw new IllegalStateException(failure);
+                }
+                return super.entity(persistenceId);
+            }
+        };
+
+        assertThat(pass(deleting, Pass.LIVE, "parallelism = 1").entities()).isOne();
     }
 
     @Test
@@ -238,7 +278,6 @@ final class JdbcPassesIT {
     void a_projection_that_is_behind_keeps_the_store_closed() throws SQLException {
         old.book(own + "a", new OldWallet.Charged(1, 0));
         offset("Mails", "receipts", "SEQ");
-        offset("Audit", "0", "SEQ");
         offset("FromKafka", "topic-0", "LNG");
         for (var id : List.of(own + "a", own + "b", "not-moved")) old.book(id, new OldWallet.Charged(1, 0));
 
@@ -247,24 +286,22 @@ final class JdbcPassesIT {
                 .singleElement()
                 .satisfies(backlog -> assertThat(backlog.eventsByTag()).isEqualTo(Map.of("receipts", 2L)));
         assertThat(live.isFailure()).isFalse();
-        assertThat(live.unchecked())
-                .hasSize(2)
-                .anyMatch(sentence -> sentence.contains("Audit"))
-                .anyMatch(sentence -> sentence.contains("FromKafka"));
+        assertThat(live.unchecked()).singleElement().asString().contains("FromKafka");
 
         assertThat(pass(mapping(), Pass.LAST).projections().isFailure()).isTrue();
         assertThat(isOpen()).isFalse();
 
+        offset("Mails", "receipts", "SEQ");
+        offset("Audit", "0", "SEQ");
+        assertThat(pass(mapping(), Pass.LIVE).projections().isFailure())
+                .as("a key that is no tag")
+                .isTrue();
         var named = new OwnWallets.Checked(right, own) {
             @Override
             public Optional<String> tag(String projection, String key) {
                 return projection.equals("Audit") ? Optional.of("receipts") : Optional.empty();
             }
         };
-        assertThat(pass(named, Pass.LAST).projections().behind())
-                .extracting(ProjectionReport.Backlog::projection)
-                .containsExactly("Audit");
-        offset("Audit", "0", "SEQ");
         assertThat(pass(named, Pass.LAST).projections().current()).containsExactly("Audit");
         assertThat(isOpen()).isTrue();
     }
@@ -273,13 +310,38 @@ final class JdbcPassesIT {
     void a_projection_is_behind_on_a_tag_for_which_it_has_no_offset_yet() throws SQLException {
         server.execute(row("a", 1) + ";" + row("a", 2) + "; UPDATE event_journal SET write_timestamp = 1000" + of("a")
                 + "; INSERT INTO event_tag SELECT ordering, 'slice-' || sequence_number FROM event_journal" + of("a"));
-        offset("Mails", "slice-1", "SEQ");
+        offset("Mails", "1", "SEQ");
+        var numbered = new OwnWallets(right, own) {
+            @Override
+            public Optional<String> tag(String projection, String key) {
+                return Optional.of("slice-" + Integer.parseInt(key));
+            }
+        };
 
-        var report = pass(mapping(), Pass.LIVE).projections();
+        var report = pass(numbered, Pass.LIVE).projections();
         assertThat(report.behind())
-                .containsExactly(
-                        new ProjectionReport.Backlog("Mails", Map.of("slice-2", 1L), Instant.ofEpochSecond(1)));
+                .containsExactly(new ProjectionBacklog("Mails", Map.of("slice-2", 1L), Instant.ofEpochSecond(1)));
         assertThat(report.isFailure()).isTrue();
+    }
+
+    @Test
+    void offsets_that_cannot_be_read_and_events_that_were_deleted_too_early_are_named() throws SQLException {
+        offset("Mails", "receipts", "SEQ");
+        old.book(own + "a", new OldWallet.Charged(1, 0));
+        server.execute("UPDATE event_journal SET deleted = true" + of("a"));
+        var report = pass(mapping(), Pass.LIVE).projections();
+        assertThat(report.current()).isEmpty();
+        assertThat(report.unchecked())
+                .singleElement()
+                .asString()
+                .contains("deleted events before the projection Mails");
+
+        server.execute("REVOKE SELECT ON side.akka_projection_offset_store FROM reader");
+        try {
+            assertThat(pass(mapping(), Pass.LIVE).projections().isFailure()).isTrue();
+        } finally {
+            server.execute("GRANT SELECT ON side.akka_projection_offset_store TO reader");
+        }
     }
 
     @Test

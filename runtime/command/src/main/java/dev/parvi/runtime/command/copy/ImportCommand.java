@@ -197,7 +197,7 @@ public final class ImportCommand extends TransferCommand {
             return "No node starts on this store yet. Correct the mapping and repeat the command. If a copy has become wrong, begin again with the store as it was before the move.\n"
                     + "To serve the refused entities as they are, add --accept-refused to the last pass.";
         if (result.projections().isFailure() && !acceptsRefused)
-            return "No node starts on this store yet. Let the application's projections catch up, and repeat the command: Parvi does not do their work.\n"
+            return "No node starts on this store yet. Let the application's projections catch up, follow the warnings above, and repeat the command: Parvi does not do their work.\n"
                     + "If one need not finish, return nothing for it from the mapping's method tag, or add --accept-refused to the last pass.";
         if (isLive)
             return "No node starts on this store yet. Repeat the command as often as you like; then stop the application, and run it without --live.";

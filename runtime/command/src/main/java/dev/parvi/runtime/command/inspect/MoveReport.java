@@ -1,6 +1,7 @@
 package dev.parvi.runtime.command.inspect;
 
 import dev.parvi.persistence.pekkojournal.EventClasses;
+import dev.parvi.persistence.pekkojournal.ProjectionBacklog;
 import dev.parvi.persistence.pekkojournal.ProjectionReport;
 import dev.parvi.runtime.management.Json;
 import java.io.PrintWriter;
@@ -63,7 +64,7 @@ public record MoveReport(PrintWriter out, boolean json) {
             }));
     }
 
-    private static String tags(ProjectionReport.Backlog backlog) {
+    private static String tags(ProjectionBacklog backlog) {
         return backlog.eventsByTag().entrySet().stream()
                 .limit(TAGS_MAX)
                 .map(tag -> tag.getKey() + ": " + tag.getValue())
