@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -28,7 +29,7 @@ public final class EntityGenerator {
 
     public static void main(String[] arguments) throws IOException {
         var request = CodeGeneratorRequest.parseFrom(System.in, options());
-        generate(request).writeTo(System.out);
+        generate(request, System.err::println).writeTo(System.out);
         System.out.flush();
     }
 
@@ -42,7 +43,7 @@ public final class EntityGenerator {
     }
 
     /** Generates all files. If there are mistakes, the response contains no files, only an error that lists all of them. */
-    static CodeGeneratorResponse generate(CodeGeneratorRequest request) {
+    static CodeGeneratorResponse generate(CodeGeneratorRequest request, Consumer<String> onWarning) {
         var response = CodeGeneratorResponse.newBuilder()
                 .setSupportedFeatures(FEATURES)
                 .setMinimumEdition(Edition.EDITION_PROTO2_VALUE)
@@ -60,6 +61,9 @@ public final class EntityGenerator {
         var files = ProtoFiles.of(request);
         var reader = new EntityReader(files, parts);
         var entities = reader.read();
+        reader.warnings()
+                .forEach(warning ->
+                        onWarning.accept(warning.place() + ": warning: " + warning.what() + "; " + warning.instead()));
         var mistakes = reader.mistakes();
         var sources = options.stream().filter(option -> option.startsWith(LOCK)).findFirst();
         if (mistakes.isEmpty() && sources.isPresent()) {

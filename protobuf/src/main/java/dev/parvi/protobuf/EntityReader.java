@@ -37,6 +37,7 @@ final class EntityReader {
     private final Set<Part> parts;
     private final Sources sources = new Sources();
     private final TreeSet<Mistake> mistakes = new TreeSet<>();
+    private final TreeSet<Mistake> warnings = new TreeSet<>();
     private final Map<String, ServiceDescriptor> byTypeName = new HashMap<>();
     private final Map<String, ServiceDescriptor> byClass = new HashMap<>();
 
@@ -55,6 +56,7 @@ final class EntityReader {
             checkNames(service, typeName);
             checkMethods(service);
             checkRetention(service);
+            checkIdVariable(service);
             if (ProcessService.isProcess(service)) checkProcess(service);
             var options = service.getOptions().getExtension(OptionsProto.entity);
             var state = message(service, "state", options.getState());
@@ -71,6 +73,21 @@ final class EntityReader {
     /** Returns all mistakes, sorted by file and line. */
     List<Mistake> mistakes() {
         return List.copyOf(mistakes);
+    }
+
+    /** Returns the options that have no effect. */
+    List<Mistake> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void checkIdVariable(ServiceDescriptor service) {
+        var variable = service.getOptions().getExtension(OptionsProto.entity).getIdVariable();
+        if (!variable.isEmpty() && service.getMethods().stream().noneMatch(HttpRules::isAnnotated))
+            warnings.add(new Mistake(
+                    optionOf(service),
+                    "id_variable has no effect, because no rpc has the option google.api.http: a field " + variable
+                            + " is neither filled nor compared with the id",
+                    "add paths, or remove it and take the id from the context"));
     }
 
     private static String typeName(ServiceDescriptor service) {
@@ -326,12 +343,12 @@ final class EntityReader {
                     "rpc " + method.getName()
                             + " is marked IDEMPOTENT, but idempotency keys make every command idempotent",
                     "remove the mark, or write NO_SIDE_EFFECTS if it changes nothing");
-        if (mark == IdempotencyLevel.IDEMPOTENCY_UNKNOWN
+        if (!method.getOptions().hasIdempotencyLevel()
                 && LIKE_A_QUERY.matcher(Names.toKebabCase(method.getName())).matches())
             refuse(
                     sources.of(method),
                     "rpc " + method.getName() + " is named like a query but is not marked as one",
-                    "add { option idempotency_level = NO_SIDE_EFFECTS; }, or rename it if it changes the entity");
+                    "add { option idempotency_level = NO_SIDE_EFFECTS; }, or write IDEMPOTENCY_UNKNOWN there if it changes the entity");
     }
 
     private List<String> classesOf(ServiceDescriptor service) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -42,7 +43,7 @@ final class EntityGeneratorTest {
                     event_of_a_scalar:19     | the event changed is not a message; define a message with this value as its first field
                     events_of_one_name:20    | the events new_name and newName have the same Java method, newName; rename one of them
                     streaming:14             | rpc Watch uses streams, which entities do not support; remove the keyword stream
-                    unmarked_query:14        | rpc GetName is named like a query but is not marked as one; add { option idempotency_level = NO_SIDE_EFFECTS; }, or rename it if it changes the entity
+                    unmarked_query:14        | rpc GetName is named like a query but is not marked as one; add { option idempotency_level = NO_SIDE_EFFECTS; }, or write IDEMPOTENCY_UNKNOWN there if it changes the entity
                     idempotent:15            | rpc Change is marked IDEMPOTENT, but idempotency keys make every command idempotent; remove the mark, or write NO_SIDE_EFFECTS if it changes nothing
                     cached_command:15        | rpc Change is a command, whose replies cannot be cached; remove its cache_control, or mark it NO_SIDE_EFFECTS if it changes nothing
                     unknown_caching:16       | the cache_control "public, maxage=5" of rpc Get has "maxage=5"; write directives such as "public, max-age=5, stale-while-revalidate=30"; supported are public, private, no-cache, no-store, no-transform, must-revalidate, proxy-revalidate, immutable, and with whole seconds max-age=, s-maxage=, stale-while-revalidate= and stale-if-error=
@@ -99,7 +100,18 @@ final class EntityGeneratorTest {
                         "mistakes/several.proto:14: rpc Watch uses streams, which entities do not support;"
                                 + " remove the keyword stream",
                         "mistakes/several.proto:15: rpc List is named like a query but is not marked as one; add {"
-                                + " option idempotency_level = NO_SIDE_EFFECTS; }, or rename it if it changes the entity");
+                                + " option idempotency_level = NO_SIDE_EFFECTS; }, or write IDEMPOTENCY_UNKNOWN there if it changes the entity");
+    }
+
+    @Test
+    void a_marked_command_may_be_named_like_a_query_and_an_option_without_an_effect_gets_a_warning() {
+        var warnings = new ArrayList<String>();
+        var file = "mistakes/good_with_warning.proto";
+        var response = EntityGenerator.generate(requestFor(descriptors(), "", file), warnings::add);
+
+        assertThat(response.getError()).isEmpty();
+        assertThat(response.getFile(0).getContent()).containsPattern(" Effect<\\S+> getOrCreate\\(");
+        assertThat(warnings).singleElement().asString().startsWith(file + ":12: warning: id_variable has no effect");
     }
 
     @Test
@@ -366,12 +378,17 @@ final class EntityGeneratorTest {
 
     private static CodeGeneratorResponse generateParts(
             Map<String, FileDescriptorProto> known, String option, String... files) {
+        return EntityGenerator.generate(requestFor(known, option, files), warning -> {});
+    }
+
+    private static CodeGeneratorRequest requestFor(
+            Map<String, FileDescriptorProto> known, String option, String... files) {
         var needed = new LinkedHashSet<String>();
         for (var file : files) addWithImports(file, known, needed);
         var request = CodeGeneratorRequest.newBuilder().setParameter(option);
         for (var file : files) request.addFileToGenerate(file);
         for (var name : needed) request.addProtoFile(requireNonNull(known.get(name)));
-        return EntityGenerator.generate(request.build());
+        return request.build();
     }
 
     private static void addWithImports(String file, Map<String, FileDescriptorProto> known, Set<String> needed) {

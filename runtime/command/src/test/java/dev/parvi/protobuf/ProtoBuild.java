@@ -44,10 +44,12 @@ public final class ProtoBuild {
         var output = new String(process.getInputStream().readAllBytes());
         if (process.waitFor() != 0) throw new IllegalArgumentException(output);
         var set = FileDescriptorSet.parseFrom(Files.readAllBytes(folder.resolve("set")), EntityGenerator.options());
-        var response = EntityGenerator.generate(CodeGeneratorRequest.newBuilder()
-                .addFileToGenerate(file)
-                .addAllProtoFile(set.getFileList())
-                .build());
+        var response = EntityGenerator.generate(
+                CodeGeneratorRequest.newBuilder()
+                        .addFileToGenerate(file)
+                        .addAllProtoFile(set.getFileList())
+                        .build(),
+                warning -> {});
         if (response.hasError()) throw new IllegalArgumentException(response.getError());
         for (var written : response.getFileList())
             Files.writeString(folder.resolve(written.getName()), written.getContent());

@@ -11,18 +11,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /**
- * Compiles a Maven project that has only Java sources. What Maven provides depends on {@code pom.xml} and the {@code .proto} files only. It is
+ * Compiles a Maven project that has only Java sources. What Maven provides depends on the POMs and the {@code .proto} files only. It is
  * kept until they change, also for the next process, and only the author's own files are compiled each time.
  */
 final class JavaBuild {
-    private static final Pattern RELEASE = Pattern.compile("<(?:maven\\.compiler\\.)?release>\\s*(\\d+)\\s*<");
-    private static final Pattern UNCHECKED = Pattern.compile("<" + ProjectClasses.CHECK + ">\\s*false\\s*<");
-    private static final String RELEASE_OF_PARENT = "17";
+    private static final String EFFECTIVE_POM = "effective-pom.xml";
     private static final String CLASSES = "classes";
     private static final String LIBRARIES = "dependencies";
 
@@ -38,9 +36,11 @@ final class JavaBuild {
         this.java = new JavaSources(project);
     }
 
-    /** Compiles these files, and returns the class path at run time. */
-    List<Path> compile(Map<Path, Stamp> files) throws BuildFailure, IOException, InterruptedException {
+    /** Compiles these files, and returns the class path at run time, or an empty result if only Maven can apply the settings of the compiler. */
+    Optional<List<Path>> compile(Map<Path, Stamp> files) throws BuildFailure, IOException, InterruptedException {
         var generated = generated(files);
+        var settings = CompilerSettings.read(generated.resolve(EFFECTIVE_POM));
+        if (settings.needsMaven()) return Optional.empty();
         var classPath = new ArrayList<>(List.of(generated.resolve(CLASSES)));
         classPath.addAll(MavenRun.toCompile(generated.resolve(LIBRARIES)));
         var classes = output.resolve(CLASSES);
@@ -49,21 +49,22 @@ final class JavaBuild {
                 .filter(file -> file.startsWith(ProjectFiles.JAVA))
                 .map(project::resolve)
                 .toList();
-        java.compile(sources, options(), classPath, classes);
-        list(classes, generated.resolve(CLASSES), classPath);
+        java.compile(sources, settings.options(), classPath, classes);
+        list(classes, generated.resolve(CLASSES), classPath, settings.checksClasses());
         var toRun =
                 new ArrayList<>(List.of(classes, project.resolve(ProjectFiles.RESOURCES), generated.resolve(CLASSES)));
         toRun.addAll(MavenRun.toRun(generated.resolve(LIBRARIES)));
-        return toRun;
+        return Optional.of(toRun);
     }
 
     /** Searches the same classes as the build does. The entity of a process is among the generated ones. */
-    private void list(Path classes, Path generated, List<Path> classPath) throws BuildFailure, IOException {
+    private void list(Path classes, Path generated, List<Path> classPath, boolean checks)
+            throws BuildFailure, IOException {
         var urls = new URL[classPath.size()];
         for (var i = 0; i < urls.length; i++) urls[i] = classPath.get(i).toUri().toURL();
         try (var libraries = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader())) {
             var found = new ProjectClasses(List.of(classes, generated), libraries);
-            var mistakes = UNCHECKED.matcher(pom()).find() ? List.<String>of() : found.mistakes();
+            var mistakes = checks ? found.mistakes() : List.<String>of();
             if (!mistakes.isEmpty()) throw new BuildFailure(String.join("\n", mistakes));
             found.list(classes);
         }
@@ -75,7 +76,7 @@ final class JavaBuild {
         inputs.keySet().removeIf(file -> !file.equals(ProjectFiles.POM) && !file.startsWith(ProjectFiles.PROTOBUF));
         var name = UUID.nameUUIDFromBytes(inputs.toString().getBytes(StandardCharsets.UTF_8));
         var folder = output.resolve("generated-" + name);
-        if (!isCurrent(folder.resolve(LIBRARIES))) generate(folder);
+        if (!Files.exists(folder.resolve(EFFECTIVE_POM)) || !isCurrent(folder.resolve(LIBRARIES))) generate(folder);
         return folder;
     }
 
@@ -85,17 +86,23 @@ final class JavaBuild {
         var draft = output.resolve("draft");
         Files.createDirectories(draft);
         java.reset();
-        maven.run("generate-sources", draft.resolve(LIBRARIES));
-        var options = new ArrayList<>(options());
+        maven.run("generate-sources", draft.resolve(LIBRARIES), draft.resolve(EFFECTIVE_POM));
+        var settings = CompilerSettings.read(draft.resolve(EFFECTIVE_POM));
+        var options = new ArrayList<>(settings.options());
         options.add("-proc:none");
-        java.compile(generatedSources(), options, MavenRun.toCompile(draft.resolve(LIBRARIES)), draft.resolve(CLASSES));
+        if (!settings.needsMaven())
+            java.compile(
+                    generatedSources(), options, MavenRun.toCompile(draft.resolve(LIBRARIES)), draft.resolve(CLASSES));
         Files.move(draft, folder);
     }
 
-    /** Returns whether the list exists, and no library was removed or installed again since. */
-    private static boolean isCurrent(Path list) throws IOException {
-        if (!Files.exists(list)) return false;
+    /** Returns whether no library was removed or installed again since the list was written, and no POM in a folder above has changed. */
+    private boolean isCurrent(Path list) throws IOException {
         var time = Files.getLastModifiedTime(list);
+        for (var above = project.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
+            var parent = above.resolve(ProjectFiles.POM);
+            if (Files.exists(parent) && Files.getLastModifiedTime(parent).compareTo(time) > 0) return false;
+        }
         for (var library : MavenRun.toCompile(list))
             if (!Files.exists(library) || Files.getLastModifiedTime(library).compareTo(time) > 0) return false;
         return true;
@@ -110,14 +117,5 @@ final class JavaBuild {
                     .filter(file -> !file.startsWith(sources.resolve("annotations")))
                     .toList();
         }
-    }
-
-    private List<String> options() throws IOException {
-        var release = RELEASE.matcher(pom());
-        return List.of("--release", release.find() ? release.group(1) : RELEASE_OF_PARENT, "-parameters");
-    }
-
-    private String pom() throws IOException {
-        return Files.readString(project.resolve(ProjectFiles.POM));
     }
 }

@@ -3,6 +3,7 @@ package dev.parvi.runtime.project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 /** Runs Maven up to a phase, and finds the libraries of the project. */
 final class MavenRun {
     private static final String LIST = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:list";
+    private static final String EFFECTIVE_POM = "org.apache.maven.plugins:maven-help-plugin:3.5.1:effective-pom";
     /** A line of that list: the coordinates, the scope, the file, and remarks. */
     private static final Pattern LIBRARY =
             Pattern.compile("\\s*\\S+?:(compile|runtime|provided|system):(.+?)(?: \\(optional\\))?(?: -- module .*)?");
@@ -22,18 +24,24 @@ final class MavenRun {
         this.tool = tool;
     }
 
-    /** Runs Maven up to this phase, and writes the list of libraries to the file. */
-    void run(String phase, Path list) throws BuildFailure, InterruptedException {
+    /** Runs Maven up to this phase, and writes the list of libraries and the effective POM to files. */
+    void run(String phase, Path list, Path effectivePom) throws BuildFailure, InterruptedException {
+        run(phase, list, EFFECTIVE_POM, "-Doutput=" + effectivePom);
+    }
+
+    void run(String phase, Path list, String... more) throws BuildFailure, InterruptedException {
+        var arguments = new ArrayList<>(List.of(
+                "--batch-mode",
+                "-Dstyle.color=never",
+                phase,
+                LIST,
+                "-DoutputFile=" + list,
+                "-DoutputEncoding=UTF-8",
+                "-DoutputAbsoluteArtifactFilename"));
+        arguments.addAll(List.of(more));
         tool.run(
                 maven(),
-                List.of(
-                        "--batch-mode",
-                        "-Dstyle.color=never",
-                        phase,
-                        LIST,
-                        "-DoutputFile=" + list,
-                        "-DoutputEncoding=UTF-8",
-                        "-DoutputAbsoluteArtifactFilename"),
+                arguments,
                 "Maven cannot be started: install it, or add its wrapper mvnw to the project",
                 MavenRun::summary);
     }

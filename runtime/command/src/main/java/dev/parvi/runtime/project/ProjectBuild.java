@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Compiles the project in the fastest way that its build tool and its languages allow, and loads the result. */
 final class ProjectBuild {
@@ -44,7 +45,8 @@ final class ProjectBuild {
     private List<Path> compile(Map<Path, Stamp> files) throws BuildFailure, IOException, InterruptedException {
         if (!files.containsKey(ProjectFiles.POM)) return new GradleRun(project, tool).compile();
         var hasKotlin = files.keySet().stream().anyMatch(file -> file.toString().endsWith(".kt"));
-        return hasKotlin ? compileWithMaven() : java.compile(files);
+        var quick = hasKotlin ? Optional.<List<Path>>empty() : java.compile(files);
+        return quick.isPresent() ? quick.get() : compileWithMaven();
     }
 
     private List<Path> compileWithMaven() throws BuildFailure, IOException, InterruptedException {

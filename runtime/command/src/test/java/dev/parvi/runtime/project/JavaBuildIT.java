@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.protobuf.ProtoBuild;
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -38,11 +39,15 @@ class JavaBuildIT {
                 """);
 
         var classPath = new JavaBuild(project, mavenThatOnlyListsLibraries())
-                .compile(Map.of(source, new ProjectFiles.Stamp(Files.getLastModifiedTime(file), Files.size(file))));
+                .compile(Map.of(source, new ProjectFiles.Stamp(Files.getLastModifiedTime(file), Files.size(file))))
+                .orElseThrow();
 
         var services = classPath.get(0).resolve("META-INF/services");
         assertThat(services.resolve("dev.parvi.entity.EventConsumer")).hasContent("shop.Order");
         assertThat(services.resolve("dev.parvi.entity.Entity")).hasContent("shop.OrderEntity");
+        assertThat(classPath.get(0).resolve("shop/Order.class"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("LocalVariableTable");
     }
 
     private MavenRun mavenThatOnlyListsLibraries() throws Exception {
@@ -51,8 +56,9 @@ class JavaBuildIT {
         Files.write(
                 project.resolve("libraries"),
                 libraries.map(each -> "a:b:compile:" + each).toList());
-        var wrapper =
-                Files.writeString(project.resolve("mvnw"), "#!/bin/sh\ncp libraries target/dev/draft/dependencies\n");
+        var wrapper = Files.writeString(
+                project.resolve("mvnw"),
+                "#!/bin/sh\ncp libraries target/dev/draft/dependencies\ncp pom.xml target/dev/draft/effective-pom.xml\n");
         assertThat(wrapper.toFile().setExecutable(true)).isTrue();
         return new MavenRun(project, new ToolRun(project));
     }
