@@ -46,12 +46,28 @@ public final class KeyChanges {
     private final Map<String, ServiceDescriptor> services = new HashMap<>();
     private final Map<String, Function<String, Change>> counters = new HashMap<>();
 
-    /** Whether a key or name differs in the current store. */
+    /** Whether a key or name differs in the current store. In all cases but the first and the last, the user's code decides. */
     public enum Change {
         NONE,
-        /** A cause has changed or is not known, and the user's code decides whether the key depends on it. */
-        POSSIBLE,
+        /** A cause is purged, damaged or left out. */
+        UNKNOWN_CAUSE,
+        /** A cause has changed, and the code has chosen a key or started a process since. */
+        CHOSEN_KEY,
+        /** The command was repeated, but has not stored the event. */
+        FEWER_EVENTS,
+        /** The command comes from the receiver of a webhook, which may get another id. */
+        WEBHOOK,
+        /** The input of the step may contain the key of a signal's sender, which changes. */
+        SIGNAL,
+        /** A signal may start the process with another request. */
+        START_RACE,
+        /** The key counts earlier runs, whose order may change. */
+        RUN_ORDER,
         CERTAIN;
+
+        public boolean isPossible() {
+            return this != NONE && this != CERTAIN;
+        }
 
         static Change certainIf(boolean differs) {
             return differs ? CERTAIN : NONE;
@@ -87,7 +103,7 @@ public final class KeyChanges {
         }
 
         Change after(Change ofCause) {
-            return least.or(change.compareTo(ofCause) < 0 ? change : ofCause);
+            return least.or(ofCause == Change.CERTAIN ? change : ofCause);
         }
 
         static Link settled(Change change) {
@@ -192,7 +208,7 @@ public final class KeyChanges {
         var chain = new ArrayDeque<Map.Entry<Named, Link>>();
         var next = first;
         // Each name is entered before its cause is read, so that damaged data with a cycle ends too.
-        while (known.putIfAbsent(next, Change.POSSIBLE) == null) {
+        while (known.putIfAbsent(next, Change.UNKNOWN_CAUSE) == null) {
             var link = next.revision == 0 ? linkOfProcess(next.entity) : linkOfEvent(next);
             if (link.cause == null) known.put(next, link.change);
             else {
@@ -200,7 +216,7 @@ public final class KeyChanges {
                 next = named(link.cause);
             }
         }
-        var change = known.getOrDefault(next, Change.POSSIBLE);
+        var change = known.getOrDefault(next, Change.UNKNOWN_CAUSE);
         for (var each : chain) {
             change = each.getValue().after(change);
             known.put(each.getKey(), change);
@@ -222,15 +238,15 @@ public final class KeyChanges {
         var event = new Origin.Event("", named.revision, named.entity);
         if (isKept(event)) return Link.settled(Change.NONE);
         var lost = LostSteps.event(old, event).orElse(null);
-        if (lost == null) return Link.settled(Change.POSSIBLE);
+        if (lost == null) return Link.settled(Change.UNKNOWN_CAUSE);
         if (!EventKeys.isNamed(lost)) return Link.settled(Change.CERTAIN);
         if (OwnEvents.isExpiry(lost.event())) return Link.settled(ofExpiry(lost));
         var command = commands.get(named);
         var again = repetitionOf(lost).orElse(null);
         if (again != null && isRenamed(lost, again)) return Link.settled(Change.CERTAIN);
-        if (mayGetOtherWebhookId(command)) return Link.settled(Change.POSSIBLE);
+        if (mayGetOtherWebhookId(command)) return Link.settled(Change.WEBHOOK);
         if (again != null) return Link.settled(Change.NONE);
-        if (command == null) return Link.settled(Change.POSSIBLE);
+        if (command == null) return Link.settled(Change.UNKNOWN_CAUSE);
         return command.origin()
                 .event()
                 .map(cause -> linkOfSent(command, cause))
@@ -258,7 +274,7 @@ public final class KeyChanges {
     /** Returns the change for an event that has no repetition with its name or in its place. */
     private Change ofOutside(Missing command) {
         if (command.status() != Status.REPEATED) return Change.NONE;
-        return CommandCollector.lastOf(command.events()).isTombstone() ? Change.CERTAIN : Change.POSSIBLE;
+        return CommandCollector.lastOf(command.events()).isTombstone() ? Change.CERTAIN : Change.FEWER_EVENTS;
     }
 
     /** The key of a receiver's command follows from the name of an event, which the key does not reveal. */
@@ -280,7 +296,7 @@ public final class KeyChanges {
         // A forced process names its commands in this way. The repetition of an event has another revision.
         var start = cause.consumer() + "/" + cause.revision();
         var hasRevision = key.startsWith(start + "/") || key.startsWith(start + "@");
-        return hasRevision ? Link.settled(Change.certainIf(!isKept(cause))) : new Link(cause, Change.POSSIBLE);
+        return hasRevision ? Link.settled(Change.certainIf(!isKept(cause))) : new Link(cause, Change.CHOSEN_KEY);
     }
 
     /** A process that has begun in the earlier form has an empty name, and gets a name when it is started again. */
@@ -288,20 +304,19 @@ public final class KeyChanges {
         var start = LostSteps.at(old, process, 1).orElse(null);
         var again = LostSteps.at(current, process, 1).map(KeyChanges::nameOf);
         if (again.isEmpty() && headOf(process) > 0) return Link.settled(Change.NONE);
-        if (start == null) return Link.settled(hasKeptStart(process) ? Change.NONE : Change.POSSIBLE);
+        if (start == null) return Link.settled(hasKeptStart(process) ? Change.NONE : Change.UNKNOWN_CAUSE);
         var name = nameOf(start);
         if (again.isPresent() || name.isEmpty())
             return Link.settled(Change.certainIf(!again.equals(Optional.of(name))));
         var run = commands.get(Named.of(start));
-        if (run == null
-                || StartRace.mayRename(
-                        run,
-                        commandsOf(process),
-                        services.get(EntityName.parse(process).type()))) return Link.settled(Change.POSSIBLE);
+        if (run == null) return Link.settled(Change.UNKNOWN_CAUSE);
+        if (StartRace.mayRename(
+                run, commandsOf(process), services.get(EntityName.parse(process).type())))
+            return Link.settled(Change.START_RACE);
         // The code of the sender chooses the id, principal and request, of which the name is a digest.
         return run.origin()
                 .event()
-                .map(cause -> new Link(cause, Change.POSSIBLE))
+                .map(cause -> new Link(cause, Change.CHOSEN_KEY))
                 .orElseGet(() -> Link.settled(ofOutside(run)));
     }
 

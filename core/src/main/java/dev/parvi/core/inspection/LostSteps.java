@@ -117,7 +117,7 @@ public final class LostSteps {
                     // Without an input, the step of another run may have taken the key.
                     if (!call.getDigest().isEmpty()) {
                         if (done.contains(key)) keyChange = Change.NONE;
-                        else if (event.revision() > changedSignal) keyChange = keyChange.or(Change.POSSIBLE);
+                        else if (event.revision() > changedSignal) keyChange = keyChange.or(Change.SIGNAL);
                     }
                     if (call.hasTask() && call.getTask().getBegun() == 0) byKey.remove(key);
                     else

@@ -93,7 +93,7 @@ final class RunCounters {
         for (var entry : history) {
             if (entry.revision() == next) counters.apply(StoredCalls.eventIn(entry), entry.revision() >= firstLost);
             else if (entry.event().hasCheckpoint()) counters.startFrom(stateIn(entry), entry.revision() >= firstLost);
-            else return key -> Change.POSSIBLE;
+            else return key -> Change.RUN_ORDER;
             next = entry.revision() + 1;
         }
         var changes = counters.changes(countsInputs);
@@ -195,7 +195,7 @@ final class RunCounters {
         var isOpenToNewRuns =
                 use.isStep() && (!countsInputs || use.call.getDigest().isEmpty() || mayReset);
         var isRepeated = earlier > 0 || sharing.size() > 1 || seriesLengths.getOrDefault(use.series(), 0) > 1;
-        if (use.mayMove && (isRepeated || isOpenToNewRuns)) return Change.POSSIBLE;
+        if (use.mayMove && (isRepeated || isOpenToNewRuns)) return Change.RUN_ORDER;
         return Change.certainIf(earlier != use.earlier);
     }
 }

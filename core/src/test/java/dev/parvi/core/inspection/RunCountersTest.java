@@ -2,7 +2,7 @@ package dev.parvi.core.inspection;
 
 import static dev.parvi.core.inspection.KeyChanges.Change.CERTAIN;
 import static dev.parvi.core.inspection.KeyChanges.Change.NONE;
-import static dev.parvi.core.inspection.KeyChanges.Change.POSSIBLE;
+import static dev.parvi.core.inspection.KeyChanges.Change.RUN_ORDER;
 import static dev.parvi.protobuf.ProcessCall.Kind.SIGNAL;
 import static dev.parvi.protobuf.ProcessCall.Kind.SLEEP;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +42,7 @@ final class RunCountersTest {
         run(SLEEP, "c");
         run(SIGNAL, "d");
         run(SLEEP, "e");
-        assertThat(predict(false)).containsExactly(NONE, NONE, POSSIBLE, POSSIBLE);
+        assertThat(predict(false)).containsExactly(NONE, NONE, RUN_ORDER, RUN_ORDER);
     }
 
     @Test
@@ -60,14 +60,14 @@ final class RunCountersTest {
         cut();
         run(SIGNAL, "once", "twice", "kept");
         run(SIGNAL, "twice", "");
-        assertThat(predict(true)).containsExactly(NONE, POSSIBLE, POSSIBLE, POSSIBLE, POSSIBLE);
+        assertThat(predict(true)).containsExactly(NONE, RUN_ORDER, RUN_ORDER, RUN_ORDER, RUN_ORDER);
     }
 
     @Test
     void equal_steps_of_one_run_may_get_into_two_runs() {
         start(true);
         run(SIGNAL, "tea", "coffee", "coffee");
-        assertThat(predict(true)).containsExactly(NONE, POSSIBLE, POSSIBLE);
+        assertThat(predict(true)).containsExactly(NONE, RUN_ORDER, RUN_ORDER);
     }
 
     @Test
@@ -77,7 +77,7 @@ final class RunCountersTest {
         run(SLEEP, "a");
         run(SIGNAL, "b");
         assertThat(predict(true)).containsExactly(NONE, NONE, CERTAIN);
-        assertThat(predict(false)).containsExactly(NONE, NONE, POSSIBLE);
+        assertThat(predict(false)).containsExactly(NONE, NONE, RUN_ORDER);
     }
 
     @Test
@@ -88,7 +88,7 @@ final class RunCountersTest {
         await(SIGNAL);
         charge("a", "b");
         charge(lostKeys.toArray(String[]::new));
-        assertThat(predict(true)).containsExactly(POSSIBLE, NONE, POSSIBLE, NONE);
+        assertThat(predict(true)).containsExactly(RUN_ORDER, NONE, RUN_ORDER, NONE);
     }
 
     @Test
@@ -104,7 +104,7 @@ final class RunCountersTest {
         run(SIGNAL, "b");
         run(SIGNAL, "c");
         assertThat(state.getUseResets()).isOne();
-        assertThat(predict(true)).containsExactly(POSSIBLE, POSSIBLE, POSSIBLE);
+        assertThat(predict(true)).containsExactly(RUN_ORDER, RUN_ORDER, RUN_ORDER);
 
         cut();
         run(SIGNAL, "d");
@@ -119,12 +119,12 @@ final class RunCountersTest {
         cut();
         run(SLEEP, "a");
         run(SIGNAL, "a", "b");
-        assertThat(predict(true)).containsExactly(NONE, POSSIBLE, NONE);
+        assertThat(predict(true)).containsExactly(NONE, RUN_ORDER, NONE);
 
         cut();
         erase();
         run(SLEEP, "b", "c");
-        assertThat(predict(true)).containsExactly(POSSIBLE, NONE);
+        assertThat(predict(true)).containsExactly(RUN_ORDER, NONE);
     }
 
     @Test
@@ -132,7 +132,7 @@ final class RunCountersTest {
         start(true);
         run(SLEEP, "a");
         history.remove(1);
-        assertThat(predict(true)).containsExactly(POSSIBLE);
+        assertThat(predict(true)).containsExactly(RUN_ORDER);
     }
 
     private List<Change> predict(boolean countsInputs) {

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of docs/restore.md in their order, with a payment provider and an SQL read model. */
 @Tag("features")
 final class RestorePageIT {
-    private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern BLOCK =
+            Pattern.compile("^# \\d+\\. [^\n]*\n(.*?)^(?:$|```)", Pattern.DOTALL | Pattern.MULTILINE);
 
     private final Journey erased = new Journey(1);
     private final Journey underWay = new Journey(2);

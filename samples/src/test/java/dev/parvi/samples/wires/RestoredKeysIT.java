@@ -115,7 +115,11 @@ final class RestoredKeysIT {
         assertThat(marked(predicted, POSSIBLE, first))
                 .containsExactlyInAnyOrder(
                         "bob-fixed", "bob-chosen", "bob-started", "bob-started-paid", "bob-signalled");
-        assertThat(predicted).contains("may act twice: 5.", "may have another key: 5.");
+        assertThat(predicted)
+                .contains(
+                        "may act twice: 5.",
+                        "may have another key (chosen key): 4.",
+                        "may have another key (signal): 1.");
         assertThat(first.keySet())
                 .filteredOn(id -> !Objects.equals(keys.get(id), first.get(id)))
                 .hasSize(STEPS - 2)

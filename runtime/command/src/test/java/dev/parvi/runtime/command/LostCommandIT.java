@@ -256,8 +256,8 @@ class LostCommandIT {
                         "recurring",
                         "forced-kept",
                         "forced-lost has ANOTHER KEY",
-                        "webhook MAY HAVE another key",
-                        "unlisted MAY HAVE another key",
+                        "webhook MAY HAVE another key (webhook)",
+                        "unlisted MAY HAVE another key (cause unknown)",
                         "deleted has ANOTHER KEY");
     }
 

@@ -47,8 +47,7 @@ final class LostReport {
     private final List<Entity<?, ?>> known;
     private final ProgressLine progress;
     private final Map<Status, Long> counts = new EnumMap<>(Status.class);
-    private long otherKeys;
-    private long uncertainKeys;
+    private final Map<Change, Long> keyChanges = new EnumMap<>(Change.class);
     private long lostSteps;
     private long otherEnds;
     private long otherRequests;
@@ -99,7 +98,10 @@ final class LostReport {
                 fields.writeStringField("consumer", step.cause().consumer());
                 fields.writeStringField("key", step.key());
                 fields.writeBooleanField("otherKey", step.keyChange() == Change.CERTAIN);
-                if (step.keyChange() == Change.POSSIBLE) fields.writeBooleanField("maybeOtherKey", true);
+                if (step.keyChange().isPossible()) fields.writeBooleanField("maybeOtherKey", true);
+                if (step.keyChange() != Change.NONE)
+                    fields.writeStringField(
+                            "keyAdvice", KeyMark.of(step.keyChange()).advice());
                 fields.writeNumberField("depth", depth);
                 if (value != null) MessageJson.of(value).writeTo(fields, "result");
                 if (failure != null) fields.writeStringField("failure", failure);
@@ -114,8 +116,10 @@ final class LostReport {
                     "step " + step.name() + " with the key " + orDash(step.key()) + " " + end
                             + switch (step.keyChange()) {
                                 case NONE -> "";
-                                case POSSIBLE -> "; its repetition MAY HAVE another key";
                                 case CERTAIN -> "; its repetition has ANOTHER KEY";
+                                default ->
+                                    "; its repetition MAY HAVE another key ("
+                                            + KeyMark.of(step.keyChange()).reason() + ")";
                             }));
         }
     }
@@ -183,13 +187,11 @@ final class LostReport {
     /** Returns what other systems may have done that the exit code does not show. */
     synchronized List<String> warnings() {
         var warnings = new ArrayList<String>();
-        if (otherKeys > 0)
-            warnings.add(
-                    "Steps whose repetition has another key, so that other systems may act twice: " + otherKeys + ".");
-        if (uncertainKeys > 0)
-            warnings.add(
-                    "Steps whose repetition may have another key: " + uncertainKeys
-                            + ". Check the keys, ids and requests that your code chooses for the commands above them, and whether their processes use continueWith.");
+        keyChanges.forEach((change, count) -> warnings.add((change == Change.CERTAIN
+                        ? "Steps whose repetition has another key, so that other systems may act twice: "
+                        : "Steps whose repetition may have another key ("
+                                + KeyMark.of(change).reason() + "): ")
+                + count + ". " + KeyMark.of(change).advice()));
         if (lostSteps > 0)
             warnings.add("Steps that have not run again with their keys: " + lostSteps
                     + ". If they are still listed when the consumers have caught up, undo them in the other system.");
@@ -203,8 +205,7 @@ final class LostReport {
     }
 
     private synchronized void count(Step step) {
-        if (step.keyChange() == Change.CERTAIN) otherKeys++;
-        if (step.keyChange() == Change.POSSIBLE) uncertainKeys++;
+        if (step.keyChange() != Change.NONE) keyChanges.merge(step.keyChange(), 1L, Long::sum);
         if (step.status() != Status.REPEATED) lostSteps++;
     }
 
