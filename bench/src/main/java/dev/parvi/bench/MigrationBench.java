@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -132,18 +133,20 @@ final class MigrationBench implements Callable<Integer> {
 
     /** The entities take turns, so that the rows of each are spread over the table. */
     private void fill(PostgresServer postgres, int count, int after, int events) throws SQLException {
-        postgres.execute("""
+        postgres.execute(String.format(
+                Locale.ROOT,
+                """
                 INSERT INTO event_journal (persistence_id, sequence_number, writer, write_timestamp, event_ser_id, event_ser_manifest, event_payload)
                 SELECT 'a' || entity, number, '%s', %d, 2, '%s', '\\x%s'
                 FROM generate_series(%d, %d) number, generate_series(0, %d) entity ORDER BY number
-                """.formatted(
-                        writer,
-                        System.currentTimeMillis(),
-                        AccountEvent.class.getName(),
-                        HexFormat.of().formatHex(EVENT),
-                        after + 1,
-                        after + events,
-                        count - 1));
+                """,
+                writer,
+                System.currentTimeMillis(),
+                AccountEvent.class.getName(),
+                HexFormat.of().formatHex(EVENT),
+                after + 1,
+                after + events,
+                count - 1));
         postgres.execute("VACUUM ANALYZE event_journal");
     }
 

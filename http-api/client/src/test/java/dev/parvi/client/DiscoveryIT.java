@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.LongStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -54,7 +56,7 @@ class DiscoveryIT {
             awaitRouted(parvi, 4);
 
             start(5, 6);
-            List.of(2, 3, 4).forEach(pod -> pods.remove(pod).close());
+            List.of(2, 3, 4).forEach(pod -> pod(pod).close());
             inDns = List.of(5, 6);
             awaitRouted(parvi, 6);
         }
@@ -67,10 +69,10 @@ class DiscoveryIT {
             awaitRouted(parvi, 4);
             inDns = List.of(2, 3);
             await().until(() -> parvi.nodes().all().size() == 2);
-            pods.get(4).received().clear();
+            pod(4).received().clear();
 
             for (var n = 0; n < 20; n++) assertThat(answeringPod(parvi)).isIn(2L, 3L);
-            assertThat(pods.get(4).received()).isEmpty();
+            assertThat(pod(4).received()).isEmpty();
         }
     }
 
@@ -82,7 +84,7 @@ class DiscoveryIT {
         try (var parvi = discover(ClientOptions.of(URI.create("http://localhost:" + port)), 2, 3, 4, 5, 6, 7, 8)) {
             for (var n = 0; n < 10; n++) assertThat(answeringPod(parvi)).isEqualTo(2);
             for (var pod = 3; pod < 9; pod++)
-                assertThat(pods.get(pod).received())
+                assertThat(pod(pod).received())
                         .filteredOn(request -> request.body().length > 0)
                         .hasSizeLessThan(2);
         }
@@ -99,7 +101,7 @@ class DiscoveryIT {
                     .withTls(tls)
                     .withTimeout(Duration.ofSeconds(subject.startsWith("dns") ? 30 : 2));
             try (var parvi = discover(options, 2);
-                    var pod = pods.remove(2)) {
+                    var pod = pod(2)) {
                 if (subject.startsWith("dns")) assertThat(answeringPod(parvi)).isEqualTo(2);
                 else {
                     assertThatThrownBy(() -> answeringPod(parvi)).isInstanceOf(ParviException.class);
@@ -109,9 +111,14 @@ class DiscoveryIT {
         }
     }
 
+    private HostileServer pod(int number) {
+        return Objects.requireNonNull(pods.get(number));
+    }
+
     private void awaitRouted(ParviClient parvi, int pod) {
         owner = pod;
-        await().until(() -> answeringPod(parvi) == pod && answeringPod(parvi) == pod);
+        await().until(() ->
+                LongStream.generate(() -> answeringPod(parvi)).limit(3).allMatch(answering -> answering == pod));
     }
 
     private static long answeringPod(ParviClient parvi) {

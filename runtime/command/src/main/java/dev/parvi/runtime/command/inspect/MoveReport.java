@@ -15,7 +15,8 @@ public record MoveReport(PrintWriter out, boolean json) {
 
     public void print(EventClasses classes) {
         var byName = classes.byName();
-        if (!json && !byName.isEmpty()) out.printf("%12s%12s%12s  class of events%n", "read", "dropped", "checked");
+        if (!json && !byName.isEmpty())
+            out.printf(Locale.ROOT, "%12s%12s%12s  class of events%n", "read", "dropped", "checked");
         byName.forEach((name, counts) -> {
             if (!json) {
                 line(String.format(
