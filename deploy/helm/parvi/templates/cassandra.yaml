@@ -77,8 +77,12 @@ spec:
             - name: HEAP_NEWSIZE
               value: 128M
             # Parvi requires Paxos v2. Without it, Cassandra does not always report reliably whether an append was refused.
+            # The other settings sync each write before it is acknowledged.
             - name: JVM_EXTRA_OPTS
-              value: -Dcassandra.config.allow_system_properties=true -Dcassandra.settings.paxos_variant=v2
+              value: >-
+                -Dcassandra.config.allow_system_properties=true -Dcassandra.settings.paxos_variant=v2
+                -Dcassandra.settings.commitlog_sync=group -Dcassandra.settings.commitlog_sync_period=0ms
+                -Dcassandra.settings.commitlog_sync_group_window=1ms -Dcassandra.settings.concurrent_writes=128
           ports:
             - name: cql
               containerPort: 9042

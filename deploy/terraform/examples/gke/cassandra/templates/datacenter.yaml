@@ -20,8 +20,10 @@ spec:
       # Required by Parvi.
       paxos_variant: v2
       # Acknowledge writes only after they are synced to disk.
-      commitlog_sync: batch
+      commitlog_sync: group
+      commitlog_sync_group_window: 1ms
       commitlog_sync_period: 0ms
+      concurrent_writes: 128
     jvm-server-options:
       initial_heap_size: 2G
       max_heap_size: 2G

@@ -116,6 +116,7 @@ final class ClusterBench implements Callable<Integer> {
                 addClient(rounds, "cluster, client of one node", nodes.subList(0, 1), ofCluster);
                 rounds.run(5);
                 rounds.medians().forEach(this::print);
+                rounds.requireNoFailure();
             } finally {
                 single.forEach(MeasuredNode::close);
             }

@@ -36,7 +36,7 @@ final class CommitLogBench implements Callable<Integer> {
             description = "The numbers of clients (default: ${DEFAULT-VALUE}).")
     private List<Integer> clients = List.of();
 
-    @Option(names = "--rounds", defaultValue = "7", description = "Turns of each load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "5", description = "Turns of each load (default: ${DEFAULT-VALUE}).")
     private int count;
 
     @Override
@@ -69,6 +69,7 @@ final class CommitLogBench implements Callable<Integer> {
             rounds.run(count);
             var report = new Report();
             rounds.medians().forEach(medians -> System.out.println(report.add(medians)));
+            rounds.requireNoFailure();
             return 0;
         } finally {
             for (var each : opened) each.close();

@@ -61,13 +61,13 @@ final class PekkoBench implements Callable<Integer> {
 
     @Option(
             names = "--warm-seconds",
-            defaultValue = "180",
+            defaultValue = "160",
             description = "Seconds of load for each cluster at first (default: ${DEFAULT-VALUE}).")
     private int warmSeconds;
 
     @Option(
             names = "--rounds",
-            defaultValue = "11",
+            defaultValue = "9",
             description = "Turns of each load; half as many with a projection (default: ${DEFAULT-VALUE}).")
     private int count;
 
@@ -121,6 +121,8 @@ final class PekkoBench implements Callable<Integer> {
         plain.medians().forEach(medians -> System.out.println(report.add(medians)));
         projected.medians().forEach(medians -> System.out.println("projected: " + report.add(medians)));
         printTable();
+        plain.requireNoFailure();
+        projected.requireNoFailure();
     }
 
     private CassandraServers server(String name, CassandraOptions options) {

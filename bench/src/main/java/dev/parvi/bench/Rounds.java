@@ -22,7 +22,7 @@ final class Rounds {
         turns.put(name, new ArrayList<>());
     }
 
-    /** Throws if a call fails. The progress is on standard error. */
+    /** The progress is on standard error. */
     void run(int rounds) {
         var order = new ArrayList<>(loads.keySet());
         for (var round = 1; round <= rounds; round++) {
@@ -36,11 +36,19 @@ final class Rounds {
                         rounds,
                         name,
                         turn.result().rate());
-                if (turn.result().failures() > 0)
-                    throw new IllegalStateException(turn.result().failures() + " calls have failed in " + name);
+
                 of(name).add(turn);
             }
         }
+    }
+
+    /** Call it after the figures are printed, because a run takes long. */
+    void requireNoFailure() {
+        turns.forEach((name, all) -> {
+            var failures =
+                    all.stream().mapToLong(turn -> turn.result().failures()).sum();
+            if (failures > 0) throw new IllegalStateException(failures + " calls have failed in " + name);
+        });
     }
 
     private List<Turn> of(String name) {

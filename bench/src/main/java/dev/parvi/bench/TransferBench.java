@@ -118,5 +118,6 @@ final class TransferBench implements Callable<Integer> {
                 System.out.println(first + " has " + rounds.ratio(first, other.name() + " c=" + clients, "per s")
                         + " of the rate of " + other.name());
             }
+        rounds.requireNoFailure();
     }
 }

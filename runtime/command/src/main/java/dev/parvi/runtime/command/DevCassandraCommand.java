@@ -79,14 +79,12 @@ final class DevCassandraCommand implements Callable<Integer> {
     }
 
     private CassandraServers start(PrintWriter out) {
-        // A single server must sync a write before it acknowledges it, or a kill could lose it.
-        // Three servers have replicas.
-        var sync = nodes == 1 ? CommitLogSync.BATCH : CommitLogSync.PERIODIC;
+
         try {
             return CassandraServers.start(
                     nodes,
                     data,
-                    CassandraOptions.standard().withPort(port).withCommitLogSync(sync),
+                    CassandraOptions.standard().withPort(port).withCommitLogSync(CommitLogSync.GROUP),
                     line -> printLine(out, line));
         } catch (CassandraFailure e) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, e.sentence());

@@ -138,10 +138,11 @@ public final class RingRisks {
     private Optional<Risk> commitLog(Node node) {
         return first("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'", node)
                 .filter(row -> "periodic".equals(row.getString(0)))
-                .map(row -> RiskKind.UNSYNCED_COMMITS.found(
-                        "commitlog_sync: periodic at " + node.getEndPoint()
-                                + ": a server that is killed or loses its power may forget what it acknowledged in the last ten seconds",
-                        "Set commitlog_sync: group and commitlog_sync_group_window: 10ms."));
+                .map(
+                        row -> RiskKind.UNSYNCED_COMMITS.found(
+                                "commitlog_sync: periodic at " + node.getEndPoint()
+                                        + ": a server that is killed or loses its power may forget what it acknowledged in the last ten seconds",
+                                "Set commitlog_sync: group, commitlog_sync_group_window: 1ms and concurrent_writes: 128, and remove commitlog_sync_period."));
     }
 
     private Optional<Risk> clock(Node node) {

@@ -27,7 +27,7 @@ public record CassandraOptions(
         PERIODIC,
         /** Before each acknowledgement. */
         BATCH,
-        /** Before the acknowledgement, together with the writes of ten milliseconds. */
+        /** Before the acknowledgement, together with the writes of a millisecond. */
         GROUP
     }
 

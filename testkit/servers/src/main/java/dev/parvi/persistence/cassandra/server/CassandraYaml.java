@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 final class CassandraYaml {
     private static final Map<CommitLogSync, Map<String, String>> SYNC_INTERVALS = Map.of(
             CommitLogSync.PERIODIC, Map.of("commitlog_sync_period", "10s"),
-            CommitLogSync.GROUP, Map.of("commitlog_sync_group_window", "10ms"));
+            CommitLogSync.GROUP, Map.of("commitlog_sync_group_window", "1ms"));
 
     private CassandraYaml() {}
 
@@ -36,6 +36,8 @@ final class CassandraYaml {
         lines.put("disk_failure_policy", "stop");
         lines.put("commitlog_sync", options.commitLogSync().name().toLowerCase(Locale.ROOT));
         lines.putAll(SYNC_INTERVALS.getOrDefault(options.commitLogSync(), Map.of()));
+        // A write that waits for its sync keeps one of these threads.
+        if (options.commitLogSync() != CommitLogSync.PERIODIC) lines.put("concurrent_writes", "128");
         lines.put("authenticator", options.asksForPassword() ? "PasswordAuthenticator" : "AllowAllAuthenticator");
         lines.put("seed_provider", seeds(ring));
         lines.putAll(options.settings());

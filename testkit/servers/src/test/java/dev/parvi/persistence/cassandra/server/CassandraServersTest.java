@@ -37,7 +37,7 @@ class CassandraServersTest {
     @CsvSource({
         "PERIODIC, commitlog_sync_period: 10s",
         "BATCH, commitlog_sync: batch",
-        "GROUP, commitlog_sync_group_window: 10ms"
+        "GROUP, commitlog_sync_group_window: 1ms"
     })
     void the_commit_log_uses_the_given_sync_mode(CommitLogSync sync, String line) {
         assertThat(CassandraYaml.of(1, RING, CassandraOptions.standard().withCommitLogSync(sync))
