@@ -63,7 +63,7 @@ final class ManagementPort {
         new ManagementRoutes(node, readiness, liveness, risks::open).addTo(server);
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
-            new ExplainRoutes(node, risks.explainer(), snapshots, positions, code.types()).addTo(server);
+            new ExplainRoutes(node, risks.explainer(), snapshots, positions, processes, code.types()).addTo(server);
             server.onSlow("GET", "/risks", request -> ExplainRoutes.json(risks.test()));
             Supplier<String> obstacle =
                     () -> RetentionTask.obstacle(Cluster.get(node.system()), RetentionTask.isRestored(node.store()));

@@ -11,6 +11,7 @@ import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.NodeSetup;
+import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.health.Liveness;
@@ -92,7 +93,8 @@ public final class Node implements AutoCloseable {
      */
     public static String openApi(Config config, List<Entity<?, ?>> entities) {
         return HttpApiServer.openApi(
-                ServedCode.typesOf(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
+                ServedCode.typesOf(entities),
+                NodeSettings.reading(() -> HttpSettings.from(ServiceSettings.withManifest(config, entities))));
     }
 
     /** Waits until entities respond. Throws {@link StartFailure} after {@code give-up-after} without progress. */

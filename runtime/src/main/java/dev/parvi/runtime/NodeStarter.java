@@ -271,7 +271,8 @@ final class NodeStarter {
                 code.consumers(),
                 ClientWithLists.forConsumers(node.entities(), node.store()),
                 positions,
-                new StateReplayer(node.store(), EventStoreExtension.of(system).snapshots()));
+                node.store(),
+                EventStoreExtension.of(system).snapshots());
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
         var risks = ManagementPort.serve(node, code, positions, processes, readiness, liveness, all);

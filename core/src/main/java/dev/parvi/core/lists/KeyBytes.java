@@ -55,6 +55,12 @@ final class KeyBytes {
         var last = field.last();
         for (var outer : field.path()) {
             if (outer == last) break;
+            if (outer.isRepeated())
+                return ((List<?>) message.getField(outer))
+                        .stream()
+                                .map(element -> of(last, ((Message) element).getField(last)))
+                                .distinct()
+                                .toList();
             if (!message.hasField(outer)) return List.of(of(last, null));
             message = message.getField(outer) instanceof ByteString status
                     ? Calls.parse(

@@ -18,8 +18,10 @@ public record ListEntry(long index, ByteString key) {
     public static Set<ListEntry> of(String entityType, List<ListIndex> indexes, Message state) {
         var entries = new LinkedHashSet<ListEntry>();
         for (var index : indexes) {
+            var keys = KeyBytes.of(index, state);
+            if (keys.isEmpty()) continue;
             var number = index.number(entityType);
-            for (var key : KeyBytes.of(index, state)) entries.add(new ListEntry(number, key));
+            for (var key : keys) entries.add(new ListEntry(number, key));
         }
         return entries;
     }

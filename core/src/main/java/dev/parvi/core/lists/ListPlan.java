@@ -146,7 +146,7 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
             if (own.isEmpty() || !own.stream().allMatch(ListIndex.Field::isInStatus))
                 return invalid(
                         fields.get(0),
-                        "processes are listed by status and startedAt, or by status and the fields of customStatus");
+                        "processes are listed by status and startedAt, by status and the fields of customStatus, or by unsettled.succeeded and startedAt");
             fields = own;
             state = own.get(0).path().get(1).getContainingType();
             line = own.stream().map(field -> field.name().split("\\.", 2)[1]).collect(Collectors.joining(", "));

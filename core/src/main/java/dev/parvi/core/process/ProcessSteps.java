@@ -303,7 +303,7 @@ final class ProcessSteps {
         guard.requireRunning();
         var report = code.end(returned.orElseGet(() -> StepCode.timedOut(timeout)));
         var call = open.toBuilder().clearOutcome().clearOptional();
-        if (engine.hasJournal()) call.setProgress(report.getProgress());
+        if (engine.hasJournal()) call.setProgress(report.getProgress()).setFailure(report.getFailure());
         if (report.getKind() == ProcessReport.Kind.ENDED) call.setAttempts(open.getAttempts() + 1);
         // Later calls may have used the time of a step that an operator lets run again.
         var isLast = open.getPlace() == journal.calls().all().size() - 1;

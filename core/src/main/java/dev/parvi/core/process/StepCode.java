@@ -129,7 +129,10 @@ final class StepCode {
                                 + outcome.getRejection().getMessage(),
                         number == 1 || isLast ? thrown : null,
                         isLast);
-        return isLast ? report.setOutcome(outcome) : report.setPauseMillis(pause().toMillis());
+        return isLast
+                ? report.setOutcome(outcome)
+                : report.setPauseMillis(pause().toMillis())
+                        .setFailure(outcome.getRejection().getMessage());
     }
 
     /** A pause is up to a quarter shorter, so that the processes which one outage has hit do not return together. */

@@ -10,17 +10,10 @@ import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
-import dev.parvi.process.journal.Tasks;
-import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
-import dev.parvi.protobuf.ProcessIntervention;
-import dev.parvi.protobuf.ProcessJoin;
-import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.StepResult;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -106,81 +99,6 @@ public final class StoredCalls {
                     return !ProcessEvents.endsTurn(event) && found.size() < max;
                 })
                 .thenApply(done -> List.copyOf(found.values()));
-    }
-
-    /** Returns what a process has done, for operators. It has no replies and no reasons, which may be private. */
-    public static List<ProcessLine> timelineOf(ProcessState state) {
-        var lines = new ArrayList<>(List.of(ProcessLine.newBuilder()
-                .setTime(state.getStartedAt())
-                .setText("the start")
-                .build()));
-        if (state.getRuns() > 0)
-            lines.add(ProcessLine.newBuilder()
-                    .setTime(state.getRunStartedAt())
-                    .setText("run " + (state.getRuns() + 1) + ", with a new request")
-                    .build());
-        for (var place = 0; place <= state.getCallsCount(); place++) {
-            for (var each : state.getInterventionsList())
-                if (each.getPlace() == place && each.getKind() != ProcessIntervention.Kind.KIND_UNSPECIFIED)
-                    lines.add(line(
-                            each.getTimeMillis(),
-                            switch (each.getKind()) {
-                                case RETRIED -> "tried again: " + each.getSubject();
-                                case ABANDONED -> "abandoned: " + each.getSubject();
-                                default -> "forced: code that differs from the journal";
-                            }));
-            if (place == state.getCallsCount()) break;
-            var call = state.getCalls(place);
-            if (RunEffects.isOwnMarker(call)) continue;
-            var winner = call.getJoin().hasWinner()
-                    ? ": first was "
-                            + Calls.describe(state.getCalls(call.getJoin().getWinner()))
-                    : "";
-            if (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST)
-                lines.add(line(call.getTimeMillis(), describe(call) + winner));
-        }
-        for (var effect : state.getUnsettledList())
-            lines.add(line(Calls.instant(effect.getTime()).toEpochMilli(), "unsettled: " + Unsettled.describe(effect)));
-        // A call has the time of its turn, which an operator may have continued much later.
-        for (var n = 1; n < lines.size(); n++)
-            if (Calls.instant(lines.get(n).getTime())
-                    .isBefore(Calls.instant(lines.get(n - 1).getTime())))
-                lines.set(
-                        n,
-                        lines.get(n).toBuilder()
-                                .setTime(lines.get(n - 1).getTime())
-                                .build());
-        return lines;
-    }
-
-    private static ProcessLine line(long millis, String text) {
-        return ProcessLine.newBuilder()
-                .setTime(Calls.timestamp(Instant.ofEpochMilli(millis)))
-                .setText(text)
-                .build();
-    }
-
-    private static String describe(ProcessCall call) {
-        return (Calls.isCancellable(call) ? "" : "to compensate, ")
-                + Calls.describe(call)
-                + outcomeOf(call)
-                + (call.getAttempts() > 1 ? ", after " + call.getAttempts() + " attempts" : "");
-    }
-
-    private static String outcomeOf(ProcessCall call) {
-        if (!call.getSignal().isEmpty()) return ": " + call.getSignal();
-        if (call.getCancelled()) return ": cancelled";
-        if (call.getJoin().hasWinner()) return "";
-        if (Calls.isOpen(call))
-            return ": "
-                    + (Tasks.isPendingStep(call)
-                            ? Tasks.describeOpen(call)
-                            : "no result yet" + Tasks.describeProgress(call));
-        if (!call.hasRejection())
-            return call.hasValue() || call.getKind() == ProcessCall.Kind.SLEEP ? "" : ": none in time";
-        return call.getKind() == ProcessCall.Kind.STEP && !call.getRejects()
-                ? ": failed"
-                : ": rejected with " + call.getRejection().getCode();
     }
 
     /** Returns the result of an attempt as the code has returned it, or none if a further attempt follows. */

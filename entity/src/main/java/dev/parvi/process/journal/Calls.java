@@ -144,6 +144,7 @@ public final class Calls {
                 .clearCaptured()
                 .clearTask()
                 .clearProgress()
+                .clearFailure()
                 .clearFanOut();
         if (call.hasValue()) rest.setValue(ByteString.EMPTY);
         if (call.hasRejection())

@@ -154,7 +154,10 @@ public final class ProcessEvents {
         if (record.getIntervention().getKind() == ProcessIntervention.Kind.FORCED) state.setWasForced(true);
     }
 
-    private static void put(ProcessState.Builder state, ProcessCall call) {
+    private static void put(ProcessState.Builder state, ProcessCall stored) {
+        var call = stored.getFailure().isEmpty()
+                ? stored
+                : stored.toBuilder().clearFailure().build();
         if (call.getPlace() < state.getCallsCount()) state.setCalls(call.getPlace(), call);
         else state.addCalls(call);
         state.setCommands(Math.max(state.getCommands(), call.getNumber()));

@@ -55,7 +55,10 @@ public final class TaskReports {
     }
 
     private static void end(ProcessCall.Builder call, ProcessReport report, long nowMillis) {
-        var task = call.mergeFrom(report.getOutcome()).getTaskBuilder().clearClaim();
+        var task = call.mergeFrom(report.getOutcome())
+                .setFailure(report.getFailure())
+                .getTaskBuilder()
+                .clearClaim();
         if (report.getPauseMillis() > 0) task.setDueMillis(nowMillis + report.getPauseMillis());
         // Steps that keep failing must not stay before all others.
         if (report.getKind() == ProcessReport.Kind.ENDED || report.hasFault())

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * @param grpcPort the same for gRPC, or {@link #OFF}
  * @param principalHeader the name of the request header with the principal, in lower case; empty if there is none
  * @param gzipBytesMin the minimum length of a response that is compressed
+ * @param serviceName the title of the OpenAPI document; may be empty
  */
 public record HttpSettings(
         String host,
@@ -38,9 +39,11 @@ public record HttpSettings(
         Cors cors,
         int gzipBytesMin,
         SecuritySettings security,
-        boolean echoRoute) {
+        boolean echoRoute,
+        String serviceName) {
     public static final int OFF = -1;
 
+    private static final String SERVICE_NAME = "parvi.service.name";
     private static final int DEPTH_CEILING = 100;
     private static final Pattern HEADER = Pattern.compile("[a-z0-9-]*");
     /** Principals are stored with events, where credentials do not belong. */
@@ -97,7 +100,8 @@ public record HttpSettings(
                 new Cors(http.getStringList("cors.allowed-origins"), http.getDuration("cors.max-age")),
                 bytes(http, "gzip-bytes-min"),
                 SecuritySettings.from(config),
-                http.getBoolean("echo-route"));
+                http.getBoolean("echo-route"),
+                config.hasPath(SERVICE_NAME) ? config.getString(SERVICE_NAME) : "");
     }
 
     private static int grpcPort(String text) {
@@ -126,7 +130,8 @@ public record HttpSettings(
                 cors,
                 gzipBytesMin,
                 security,
-                echoRoute);
+                echoRoute,
+                serviceName);
     }
 
     /** Returns whether requests need a principal. */
@@ -137,6 +142,7 @@ public record HttpSettings(
     /** Returns the limits and problems that the API documentation describes. */
     public HttpContract toContract() {
         return new HttpContract(
+                serviceName.isEmpty() ? "Parvi" : serviceName,
                 limits.idBytesMax,
                 limits.keyLengthMax,
                 limits.bodyBytesMax,

@@ -11,6 +11,7 @@ import java.util.Set;
  * @param isClosed whether requests need a token
  */
 public record HttpContract(
+        String title,
         int idBytesMax,
         int keyLengthMax,
         int bodyBytesMax,

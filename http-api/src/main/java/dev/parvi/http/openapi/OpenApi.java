@@ -81,7 +81,7 @@ public final class OpenApi {
                 .put(
                         "info",
                         new JsonObject()
-                                .put("title", "Entities")
+                                .put("title", contract.title())
                                 .put("description", ABOUT)
                                 .put("version", digest(content.toBytes()).substring(0, VERSION_DIGITS)))
                 .put("servers", List.of(new JsonObject().put("url", "/")))
@@ -119,7 +119,10 @@ public final class OpenApi {
         var entity = new JsonObject();
         type.defaultQuery()
                 .filter(query -> bindings(type, query).isEmpty())
-                .ifPresent(query -> entity.put("get", operation(type, query, Call.QUERY, type.name())));
+                .ifPresent(query -> entity.put(
+                        "get",
+                        operation(type, query, Call.QUERY, type.name())
+                                .put("summary", summary(type, query) + " (short path)")));
         type.deletion().ifPresent(deletion -> entity.put("delete", deletion(type, deletion)));
         paths.putIfAny(whole, entity);
         for (var method : type.methods()) {
@@ -128,7 +131,10 @@ public final class OpenApi {
             var path = new JsonObject();
             if (method.isQuery())
                 path.put("get", operation(type, method, Call.QUERY, id))
-                        .put("post", operation(type, method, Call.POSTED_QUERY, id + "_post"));
+                        .put(
+                                "post",
+                                operation(type, method, Call.POSTED_QUERY, id + "_post")
+                                        .put("summary", summary(type, method) + " (request in the body)"));
             else path.put("post", operation(type, method, Call.COMMAND, id));
             paths.put(whole + "/" + method.path(), path);
         }
@@ -221,7 +227,7 @@ public final class OpenApi {
     /** Returns the fields that all operations of the method share. */
     private JsonObject operation(EntityType<?, ?> type, Method method, String id, boolean isMore) {
         var rpc = type.service().findMethodByName(method.name());
-        var summary = comments.firstSentence(rpc.getFullName());
+
         var operation = new JsonObject();
         // The rule "true" permits callers without a token.
         if (contract.isClosed()
@@ -230,12 +236,18 @@ public final class OpenApi {
         return operation
                 .put("operationId", id)
                 .put("tags", List.of(type.name()))
-                .put("summary", summary.isEmpty() ? method.name() : summary)
+                .put("summary", summary(type, method))
                 .putIfAny("description", description(rpc.getFullName(), isMore))
                 .putIf(
                         "deprecated",
                         rpc.getOptions().getDeprecated()
                                 || type.service().getOptions().getDeprecated());
+    }
+
+    private String summary(EntityType<?, ?> type, Method method) {
+        var comment = comments.firstSentence(
+                type.service().findMethodByName(method.name()).getFullName());
+        return comment.isEmpty() ? method.name() : comment;
     }
 
     private JsonObject deletion(EntityType<?, ?> type, Method deletion) {

@@ -1,9 +1,10 @@
 // Disables the validator: by default, it sends the URL of the document to an external server.
-SwaggerUIBundle({
+const explorer = SwaggerUIBundle({
   url: 'openapi.json',
   dom_id: '#explorer',
   deepLinking: true,
   docExpansion: 'list',
   tryItOutEnabled: true,
   validatorUrl: null,
+  onComplete: () => (document.title = `${explorer.specSelectors.info().get('title')} - API explorer`),
 });

@@ -63,7 +63,8 @@ class HttpSettingsTest {
                         new HttpSettings.Cors(List.of(), Duration.ofMinutes(10)),
                         1024,
                         SecuritySettings.from(ConfigFactory.defaultReference()),
-                        false));
+                        false,
+                        ""));
     }
 
     @Test
@@ -119,7 +120,8 @@ class HttpSettingsTest {
                         22,
                         SecuritySettings.from(ConfigFactory.parseString("parvi.http.principal-header = X")
                                 .withFallback(ConfigFactory.defaultReference())),
-                        true));
+                        true,
+                        ""));
     }
 
     @ParameterizedTest

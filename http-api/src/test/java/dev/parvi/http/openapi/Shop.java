@@ -58,6 +58,7 @@ final class Shop {
                     PACKAGE + "Receipt What was bought."));
 
     static final HttpContract CONTRACT = new HttpContract(
+            "shop",
             100,
             50,
             1 << 20,

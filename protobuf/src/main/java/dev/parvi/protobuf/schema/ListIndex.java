@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.UnsettledEffect;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -25,6 +26,11 @@ public record ListIndex(List<Field> fields) {
     private static final int FIELDS_MAX = 4;
     private static final FieldDescriptor CUSTOM_STATUS =
             ProcessState.getDescriptor().findFieldByNumber(ProcessState.CUSTOM_STATUS_FIELD_NUMBER);
+    /** The only field inside of a repeated one. Most processes have no element, and so cost no entry. */
+    private static final Field UNSETTLED = new Field(List.of(
+            ProcessState.getDescriptor().findFieldByNumber(ProcessState.UNSETTLED_FIELD_NUMBER),
+            UnsettledEffect.getDescriptor().findFieldByNumber(UnsettledEffect.SUCCEEDED_FIELD_NUMBER)));
+
     private static final Set<String> MESSAGES = Set.of("google.protobuf.Timestamp", "google.protobuf.Duration");
 
     public ListIndex {
@@ -43,12 +49,17 @@ public record ListIndex(List<Field> fields) {
 
         /** Finds a field as {@link Field#of} does. */
         public Field field(String name) {
+            if (isProcess() && name.equals(UNSETTLED.name())) return UNSETTLED;
             var parts = name.split("\\.", 2);
             return status != null
                             && parts.length == 2
                             && Field.find(state, parts[0]).equals(CUSTOM_STATUS)
                     ? inStatus(Field.of(status, parts[1]))
                     : Field.of(state, name);
+        }
+
+        private boolean isProcess() {
+            return state.equals(ProcessState.getDescriptor());
         }
     }
 
@@ -67,6 +78,7 @@ public record ListIndex(List<Field> fields) {
                                 Stream.of(root.field("status")),
                                 index.fields().stream().map(ListIndex::inStatus))
                         .toList()));
+        if (root.isProcess()) indexes.add(new ListIndex(List.of(UNSETTLED, root.field("started_at"))));
         return List.copyOf(indexes);
     }
 
@@ -180,7 +192,7 @@ public record ListIndex(List<Field> fields) {
         }
 
         public boolean isRepeated() {
-            return last().isRepeated();
+            return last().isRepeated() || path.get(0).isRepeated();
         }
 
         /** Returns the name as in the {@code .proto} file, such as {@code ends_at}. */

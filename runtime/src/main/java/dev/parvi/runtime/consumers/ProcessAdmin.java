@@ -1,19 +1,29 @@
 package dev.parvi.runtime.consumers;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.process.HoldAdvice;
-import dev.parvi.core.process.StoredCalls;
+import dev.parvi.core.process.ProcessTimeline;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EntitySnapshots;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessProgress;
@@ -21,10 +31,12 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessView;
 import dev.parvi.protobuf.ProcessesView;
 import dev.parvi.protobuf.schema.ProcessService;
-import dev.parvi.runtime.history.MessageJson;
 import dev.parvi.runtime.history.StateReplayer;
+import dev.parvi.runtime.history.StateView;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,10 +58,16 @@ public final class ProcessAdmin {
     private final EntityClient client;
     private final ConsumerAdmin consumers;
     private final StateReplayer replayer;
+    private final Logs logs;
 
     public ProcessAdmin(
-            List<EventConsumer<?>> all, EntityClient client, ConsumerAdmin consumers, StateReplayer replayer) {
-        this.replayer = replayer;
+            List<EventConsumer<?>> all,
+            EntityClient client,
+            ConsumerAdmin consumers,
+            EventStore store,
+            EntitySnapshots snapshots) {
+        this.replayer = new StateReplayer(store, snapshots);
+        this.logs = new StoreAdapter(store);
         for (var each : all)
             if (each instanceof DurableProcess<?, ?> process)
                 byType.put(process.type().name(), process);
@@ -63,26 +81,61 @@ public final class ProcessAdmin {
 
     /** Returns a page of those that have started before this time. */
     public ProcessesView list(String type, ProcessInfo.Status status, Instant before, String cursor) {
-        var page = Failures.await(oldestFirst(type, status)
-                .where("startedAt.before", before)
-                .limit(PAGE)
-                .page(cursor));
+        return page(oldestFirst(type, status), before, cursor);
+    }
+
+    /** Like {@link #list}, for the processes with unsettled effects, whatever their status is. */
+    public ProcessesView listUnsettled(String type, Instant before, String cursor) {
+        var query = ListQuery.of(client, process(type).type()).where("unsettled.succeeded", true, false);
+        return page(query.orderBy("startedAt"), before, cursor);
+    }
+
+    private ProcessesView page(ListQuery query, Instant before, String cursor) {
+        var type = query.request().type().name();
+        var page = Failures.await(
+                query.where("startedAt.before", before).limit(PAGE).page(cursor));
         var held = held(type);
-        var asked =
-                page.ids().stream().map(id -> ask(type, id, ProcessService.GET)).toList();
+        var asked = new LinkedHashMap<String, CompletableFuture<CommandOutcome>>();
+        for (var id : page.ids()) asked.computeIfAbsent(id, first -> ask(type, id, ProcessService.GET));
         var view = ProcessesView.newBuilder().addAllTypes(types()).setNext(page.next());
-        for (var n = 0; n < asked.size(); n++)
-            view.addProcesses(view(new EntityName(type, page.ids().get(n)).text(), Failures.await(asked.get(n)), held));
+        asked.forEach(
+                (id, info) -> view.addProcesses(view(new EntityName(type, id).text(), Failures.await(info), held)));
         return view.build();
     }
 
     /** Returns one process with its timeline. */
     public ProcessView one(String type, String id) {
         var info = require(ask(type, id, ProcessService.GET));
-        var view = view(new EntityName(type, id).text(), info, held(type));
-        var state = (ProcessState)
+        var name = new EntityName(type, id).text();
+        var view = view(name, info, held(type));
+        var state = storedState(type, id);
+        var run = Calls.run(process(type).type());
+        view.setRequest(jsonOf(run.request(), state.getRequest()));
+        var result = state.getResult();
+        if (result.hasValue()) view.setResult(jsonOf(run.reply(), result.getValue()));
+        if (result.hasRejection())
+            view.setRejection(result.getRejection().getCode() + ": "
+                    + result.getRejection().getMessage());
+        if (state.hasEndedAt()) view.setEndedAt(state.getEndedAt());
+        Unsettled.shown(state).forEach(effect -> view.addUnsettled(Unsettled.describe(effect)));
+        var timeline = StateReplayer.join(ProcessTimeline.read(logs, name, state));
+        timeline.currentWait().ifPresent(view::setWait);
+        return view.addAllLines(timeline.lines()).build();
+    }
+
+    /** Reads a process from the store, without its owner. Throws as {@link StateReplayer#at} does. */
+    public ProcessState storedState(String type, String id) {
+        return (ProcessState)
                 replayer.at(process(type).entity(), id, StateReplayer.NOW).state();
-        return view.addAllLines(StoredCalls.timelineOf(state)).build();
+    }
+
+    /** A process that is held because its messages have changed must still be shown. */
+    private static String jsonOf(Message prototype, ByteString bytes) {
+        try {
+            return StateView.of(MessageBytes.parse(prototype, bytes)).toString();
+        } catch (InvalidProtocolBufferException unfit) {
+            return "unreadable: " + unfit.getMessage();
+        }
     }
 
     private Map<String, HeldView> held(String type) {
@@ -98,6 +151,7 @@ public final class ProcessAdmin {
         if (outcome instanceof CommandOutcome.Completed completed) {
             info = (ProcessInfo) completed.reply();
             view.setStartedAt(info.getStartedAt())
+                    .setRunning(info.getStatus() == ProcessInfo.Status.RUNNING)
                     .setDetail(detail(info))
                     .setCustomStatus(statusOf(EntityName.parse(entity).type(), info));
         } else view.setDetail("does not answer: " + ((Throwable) outcome).getMessage());
@@ -115,23 +169,26 @@ public final class ProcessAdmin {
     private String statusOf(String type, ProcessInfo info) {
         return ProcessService.statusOf(process(type).type().service())
                 .filter(declared -> info.hasCustomStatus())
-                .map(message -> MessageJson.of(Calls.parse(
-                                DynamicMessage.getDefaultInstance(message),
-                                info.getCustomStatus().getValue()))
-                        .toString())
+                .map(message -> jsonOf(
+                        DynamicMessage.getDefaultInstance(message),
+                        info.getCustomStatus().getValue()))
                 .orElse("");
     }
 
     private static String detail(ProcessInfo info) {
         if (info.getStatus() != ProcessInfo.Status.RUNNING)
             return "was " + info.getStatus().name().toLowerCase(Locale.ROOT) + " at "
-                    + Timestamps.toString(info.getEndedAt())
+                    + textOf(info.getEndedAt())
                     + (info.getStatus() == ProcessInfo.Status.REJECTED
                             ? " with " + info.getRejection().getCode()
                             : "");
         return (info.getWaitsFor().isEmpty() ? "runs" : "waits for " + info.getWaitsFor())
-                + (info.hasWaitsUntil() ? " until " + Timestamps.toString(info.getWaitsUntil()) : "")
+                + (info.hasWaitsUntil() ? " until " + textOf(info.getWaitsUntil()) : "")
                 + (info.getCancelRequested() ? ", after its cancellation" : "");
+    }
+
+    private static String textOf(Timestamp time) {
+        return Calls.instant(time).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Returns when the oldest running process of a type has started. */

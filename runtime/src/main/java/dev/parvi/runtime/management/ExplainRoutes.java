@@ -5,10 +5,13 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -20,6 +23,7 @@ import dev.parvi.protobuf.Top;
 import dev.parvi.protobuf.TopRow;
 import dev.parvi.runtime.code.StoredSchemas;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.sharding.explain.Explainer;
 import java.time.Duration;
@@ -47,6 +51,7 @@ public final class ExplainRoutes {
     private final EventStore store;
     private final EntitySnapshots snapshots;
     private final ConsumerAdmin consumers;
+    private final ProcessAdmin processes;
     private final List<String> types;
     private final Map<String, EntityType<?, ?>> served = new HashMap<>();
     private final Supplier<List<Finding>> ofCluster;
@@ -57,6 +62,7 @@ public final class ExplainRoutes {
             Explainer explainer,
             EntitySnapshots snapshots,
             ConsumerAdmin consumers,
+            ProcessAdmin processes,
             List<EntityType<?, ?>> served) {
         served.forEach(type -> this.served.put(type.name(), type));
         this.explainer = explainer;
@@ -64,6 +70,7 @@ public final class ExplainRoutes {
         this.store = node.store();
         this.snapshots = snapshots;
         this.consumers = consumers;
+        this.processes = processes;
         this.types = node.shownTypes();
         this.ofCluster = node::findings;
         this.unserved = node.unservedTypes();
@@ -86,8 +93,26 @@ public final class ExplainRoutes {
     private Answer explain(String type, String id) {
         var stored = stored(Objects.requireNonNull(served.get(type)), new EntityName(type, id).text());
         var known = explainer.explain(type, id).join().setStored(stored.join());
-        if (known.getStored().getRevision() > 0) addConsumers(known, new EntityName(type, id).text());
+        known.setProcess(processes.types().contains(type));
+        if (known.getStored().getRevision() > 0) {
+            addConsumers(known, new EntityName(type, id).text());
+            if (known.getProcess()) addUnsettled(known);
+        }
         return json(Explainer.diagnosed(known).toBuilder().addAllFindings(ofCluster.get()));
+    }
+
+    private void addUnsettled(Explanation.Builder known) {
+        try {
+            known.setUnsettled(processes
+                    .storedState(known.getEntityType(), known.getEntityId())
+                    .getUnsettledTotal());
+        } catch (CompletionException
+                | NotServing
+                | DamagedRecord
+                | CommandPipeline.Unreplayable
+                | IllegalArgumentException unread) {
+            known.getStoredBuilder().setProblem(describe(unread));
+        }
     }
 
     private void addConsumers(Explanation.Builder known, String entity) {

@@ -17,6 +17,8 @@ import dev.parvi.protobuf.Tombstone;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.runtime.history.StateReplayer;
+import dev.parvi.runtime.history.StateReplayer.StateAt;
+import dev.parvi.runtime.history.StateView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The routes of the management port for the history of entities, without private fields. */
 public final class HistoryRoutes {
@@ -73,7 +76,30 @@ public final class HistoryRoutes {
         var replayer = new StateReplayer(store, snapshots);
         var at = replayer.at(entity, id, request.query().getOrDefault("at", StateReplayer.NOW));
         var since = Optional.ofNullable(request.query().get("since")).map(when -> replayer.at(entity, id, when));
-        return Answer.json(200, StateView.fields(at, since.orElse(null)));
+        return Answer.json(200, fields(at, since.orElse(null)));
+    }
+
+    /** Returns a moment as the fields of a JSON object, with the changes since an earlier moment if there is one. */
+    public static Json.Fields fields(StateAt at, @Nullable StateAt since) {
+        return json -> {
+            json.writeNumberField("revision", at.revision());
+            if (at.time() != null) json.writeStringField("time", at.time().toString());
+            json.writeStringField("method", at.method());
+            json.writeStringField("principal", at.principal());
+            json.writeBooleanField("deleted", at.isDeleted());
+            StateView.of(at.state()).writeTo(json, "state");
+            if (since == null) return;
+            json.writeNumberField("sinceRevision", since.revision());
+            json.writeArrayFieldStart("changes");
+            for (var change : StateView.changes(since.state(), at.state())) {
+                json.writeStartObject();
+                json.writeStringField("path", change.path());
+                json.writeStringField("before", change.before());
+                json.writeStringField("after", change.after());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        };
     }
 
     private Answer history(Entity<?, ?> entity, String id, Request request) {

@@ -55,17 +55,19 @@ public final class ProcessRoutes {
     }
 
     private Answer list(Request request) {
-        var wanted = request.query().getOrDefault("status", "running");
-        var status = Stream.of(Status.RUNNING, Status.COMPLETED, Status.REJECTED, Status.CANCELLED)
-                .filter(each -> each.name().equals(wanted.toUpperCase(Locale.ROOT)))
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("status must be running, completed, rejected or cancelled"));
+        var wanted = request.query().getOrDefault("status", "running").toUpperCase(Locale.ROOT);
         var age = request.number("age", 0, AGE_SECONDS_MAX);
         // Another node's clock may be ahead.
         var before = Instant.now().minusSeconds(age == 0 ? -AGE_SECONDS_MAX : age);
-        return ExplainRoutes.json(
-                processes.list(request.rest(), status, before, request.query().getOrDefault("cursor", "")));
+        var cursor = request.query().getOrDefault("cursor", "");
+        if (wanted.equals("UNSETTLED"))
+            return ExplainRoutes.json(processes.listUnsettled(request.rest(), before, cursor));
+        var status = Stream.of(Status.RUNNING, Status.COMPLETED, Status.REJECTED, Status.CANCELLED)
+                .filter(each -> each.name().equals(wanted))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "status must be running, completed, rejected, cancelled or unsettled"));
+        return ExplainRoutes.json(processes.list(request.rest(), status, before, cursor));
     }
 
     private static String idOf(Request request) {

@@ -1,9 +1,10 @@
-/** One entity: its diagnosis, state, history and events, and a form for commands. */
+/** One entity or process: its diagnosis, state, history and events, and a form for commands. */
 import { useRef, useState } from "preact/hooks";
 import { CommandForm } from "./commandform.js";
 import { html } from "./html.js";
 import { EventList, Past } from "./past.js";
 import { Facts, Problem, Table } from "./parts.js";
+import { Process } from "./process.js";
 import { entityPath, usePolled } from "./node.js";
 import { ago, bytes, count, counted, millis, millisOf, moment, rate } from "./text.js";
 
@@ -17,12 +18,10 @@ export function EntityPage({ path, settings }) {
   const lastHead = useRef(0);
   if (known?.stored && !known.stored.problem) lastHead.current = Number(known.stored.revision);
   const head = lastHead.current;
-  return html`
-    <h1 class="id">${name}</h1>
-    <${Problem} failure=${failure} />
-    ${known &&
+  const isProcess = known?.process && head > 0;
+  const stored =
+    known &&
     html`
-      <${Findings} known=${known} />
       <div class="columns">
         <section aria-label="State">
           <${Past} name=${name} head=${head} chosen=${chosen} onChoose=${setChosen} />
@@ -36,7 +35,17 @@ export function EntityPage({ path, settings }) {
       <h2>Location and load</h2>
       <${Where} known=${known} />
       ${known.nodes.map((view) => html`<${Live} key=${view.node.address} view=${view} />`)}
-    `}
+    `;
+  return html`
+    <h1 class="id">${name}</h1>
+    <${Problem} failure=${failure} />
+    ${known && html`<${Findings} known=${known} />`}
+    ${isProcess
+      ? html`
+          <${Process} name=${name} settings=${settings} />
+          <details class="more"><summary>Signals, events and location</summary>${stored}</details>
+        `
+      : stored}
   `;
 }
 

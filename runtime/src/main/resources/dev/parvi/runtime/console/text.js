@@ -20,6 +20,13 @@ export function millis(number) {
   return `${number >= 100 ? WHOLE.format(number) : FINE.format(number)} ms`;
 }
 
+/** Like millis, up to "3 days". */
+export function lasting(number) {
+  if (number < 90_000) return millis(Math.max(0, number));
+  if (number < 5_400_000) return `${Math.round(number / 60_000)} min`;
+  return number < 129_600_000 ? `${Math.round(number / 3_600_000)} h` : `${Math.round(number / 86_400_000)} days`;
+}
+
 /** Describes the values of an event or a state that JSON cannot express. Usually empty. */
 export const unreadable = ({ unreadable: faults = [] }) =>
   faults.length ? ` (unreadable: ${faults.map(({ field, reason }) => `${field} ${reason}`).join("; ")})` : "";
@@ -42,10 +49,7 @@ function day(time) {
 /** "3 min ago". */
 export function ago(iso) {
   const seconds = Math.max(0, (Date.now() - new Date(iso)) / 1000);
-  if (seconds < 90) return `${Math.round(seconds)} s ago`;
-  if (seconds < 5400) return `${Math.round(seconds / 60)} min ago`;
-  if (seconds < 129600) return `${Math.round(seconds / 3600)} h ago`;
-  return `${Math.round(seconds / 86400)} days ago`;
+  return `${seconds < 90 ? `${Math.round(seconds)} s` : lasting(seconds * 1000)} ago`;
 }
 
 export function bytes(number) {

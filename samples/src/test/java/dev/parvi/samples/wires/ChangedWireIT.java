@@ -22,6 +22,7 @@ import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.runtime.ask.ConsumersCommand;
+import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
@@ -280,6 +281,31 @@ final class ChangedWireIT {
         assertThat(run(new ProcessesCommand(), "wire/undo-left-out"))
                 .contains("abandoned: the undo of the step", "unsettled: the step \"charge\" with the key")
                 .doesNotContain("marker");
+        assertThat(run(new ProcessesCommand(), "--status=unsettled"))
+                .containsOnlyOnce("wire/undo-left-out")
+                .doesNotContain("wire/undo-retried");
+        assertThat(run(new ExplainCommand(), "wire/undo-left-out")).contains("It has left an unsettled effect");
+    }
+
+    @Test
+    void the_timeline_has_the_last_failure_of_a_step_or_task_and_the_state_has_no_data() throws IOException {
+        var attempts = new AtomicInteger();
+        ProcessContext.Action flaky = key -> {
+            if (attempts.incrementAndGet() % 2 == 1) throw new IOException("refusal " + attempts);
+        };
+        begin("flaky", process -> {
+            process.step("in turn", flaky);
+            process.startStep("task", 1, Retry.forever(), flaky).join();
+        });
+        end("flaky");
+
+        assertThat(run(new ProcessesCommand(), "wire/flaky"))
+                .containsSubsequence(
+                        "\"in turn\", after 2 attempts; last failure: java.io.IOException: refusal 1",
+                        "\"task\", after 2 attempts; last failure: java.io.IOException: refusal 3");
+        assertThat(TestNode.send("GET", management() + "/state/wire/flaky", "").body())
+                .contains("COMPLETED")
+                .doesNotContain("\"request\"", "\"value\"");
     }
 
     @Test

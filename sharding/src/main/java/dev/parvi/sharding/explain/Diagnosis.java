@@ -51,6 +51,7 @@ final class Diagnosis {
         var diagnosis = new Diagnosis(known);
         diagnosis.checkLocations();
         diagnosis.checkStore();
+        diagnosis.checkEffects();
         known.getNodesList().stream().filter(NodeView::hasLive).forEach(node -> diagnosis.check(node.getLive()));
         diagnosis.checkFailures();
         known.getPendingList().forEach(diagnosis::check);
@@ -94,6 +95,17 @@ final class Diagnosis {
         var problem = known.getStored().getProblem();
         if (!problem.isEmpty())
             find("store-silent", "The store could not be read: " + problem + ".", "Look at the store and its log.");
+    }
+
+    private void checkEffects() {
+        var count = known.getUnsettled();
+        if (count > 0)
+            find(
+                    "unsettled-effects",
+                    "It has left " + (count == 1 ? "an unsettled effect" : count + " unsettled effects")
+                            + ", such as a charge without an answer.",
+                    "Read the keys with parvi processes " + name()
+                            + ". Look each up in the other system, and take the effect back there if it should not stand.");
     }
 
     private void check(LiveView live) {

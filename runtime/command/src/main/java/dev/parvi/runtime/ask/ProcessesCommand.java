@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  parvi processes",
             "  parvi processes wire --status rejected",
+            "  parvi processes --status unsettled",
             "  parvi processes wire/w1",
             "  parvi processes wire/w1 --cancel",
             "  parvi processes wire --held --retry",
@@ -45,7 +46,10 @@ public final class ProcessesCommand implements Callable<Integer> {
             description = "Only this type, or TYPE/ID for the timeline of one.")
     private String only = "";
 
-    @Option(names = "--status", description = "running (default), completed, rejected or cancelled.")
+    @Option(
+            names = "--status",
+            description =
+                    "running (default), completed, rejected or cancelled; unsettled for all that have unsettled effects.")
     private String status = "running";
 
     @Option(
@@ -111,7 +115,11 @@ public final class ProcessesCommand implements Callable<Integer> {
                                 Locale.ROOT,
                                 "%-24s  %s%n",
                                 TextFormats.instant(line.getTime()),
-                                line.getText().replaceAll("\\p{Cntrl}+", " "));
+                                (line.getText()
+                                                + (line.getFailure().isEmpty()
+                                                        ? ""
+                                                        : "; last failure: " + line.getFailure()))
+                                        .replaceAll("\\p{Cntrl}+", " "));
         show(process.build());
         if (!json && action == null && process.getHeld())
             spec.commandLine().getOut().println(process.getAdvice());

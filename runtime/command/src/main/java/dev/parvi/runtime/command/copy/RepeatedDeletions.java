@@ -19,7 +19,7 @@ import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.history.StateReplayer;
-import dev.parvi.runtime.management.StateView;
+import dev.parvi.runtime.history.StateView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

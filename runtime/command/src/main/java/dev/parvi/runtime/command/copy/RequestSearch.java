@@ -10,7 +10,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ProcessEvent;
-import dev.parvi.runtime.management.StateView;
+import dev.parvi.runtime.history.StateView;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

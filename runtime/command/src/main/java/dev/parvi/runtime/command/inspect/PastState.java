@@ -11,8 +11,9 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.history.StateReplayer;
 import dev.parvi.runtime.history.StateReplayer.StateAt;
+import dev.parvi.runtime.history.StateView;
+import dev.parvi.runtime.management.HistoryRoutes;
 import dev.parvi.runtime.management.Json;
-import dev.parvi.runtime.management.StateView;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +46,7 @@ final class PastState {
         var stateAt = stateAt(at == null ? StateReplayer.NOW : at);
         var before = since == null ? null : stateAt(since);
         if (json) {
-            out.println(Json.object(StateView.fields(stateAt, before)));
+            out.println(Json.object(HistoryRoutes.fields(stateAt, before)));
             return;
         }
         out.println(headline(stateAt));

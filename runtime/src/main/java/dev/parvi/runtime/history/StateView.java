@@ -1,4 +1,4 @@
-package dev.parvi.runtime.management;
+package dev.parvi.runtime.history;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
@@ -11,8 +11,6 @@ import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import dev.parvi.entity.JsonCheck;
 import dev.parvi.http.streams.PublicView;
-import dev.parvi.runtime.history.MessageJson;
-import dev.parvi.runtime.history.StateReplayer.StateAt;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Shows states and events to operators, without the fields that are marked {@code (parvi.v1.private)}. */
 public final class StateView {
@@ -38,29 +35,6 @@ public final class StateView {
         // Fields with default values are included, but not private ones, which would appear with their default values.
         return MessageJson.of(
                 shown(message), CHECK, fields.isEmpty() ? printer : printer.includingDefaultValueFields(fields));
-    }
-
-    /** Returns a moment as the fields of a JSON object, with the changes since an earlier moment if there is one. */
-    public static Json.Fields fields(StateAt at, @Nullable StateAt since) {
-        return json -> {
-            json.writeNumberField("revision", at.revision());
-            if (at.time() != null) json.writeStringField("time", at.time().toString());
-            json.writeStringField("method", at.method());
-            json.writeStringField("principal", at.principal());
-            json.writeBooleanField("deleted", at.isDeleted());
-            of(at.state()).writeTo(json, "state");
-            if (since == null) return;
-            json.writeNumberField("sinceRevision", since.revision());
-            json.writeArrayFieldStart("changes");
-            for (var change : changes(since.state(), at.state())) {
-                json.writeStartObject();
-                json.writeStringField("path", change.path());
-                json.writeStringField("before", change.before());
-                json.writeStringField("after", change.after());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        };
     }
 
     /** Returns the visible differences between two messages of one type, in the order of their paths. */

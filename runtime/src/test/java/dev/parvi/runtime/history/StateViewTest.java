@@ -1,4 +1,4 @@
-package dev.parvi.runtime.management;
+package dev.parvi.runtime.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,8 @@ import com.google.protobuf.Option;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import dev.parvi.runtime.management.StateView.Change;
+import dev.parvi.runtime.history.StateView.Change;
+import dev.parvi.runtime.management.Json;
 import org.junit.jupiter.api.Test;
 
 class StateViewTest {
