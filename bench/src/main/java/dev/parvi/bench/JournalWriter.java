@@ -5,11 +5,9 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,7 +29,6 @@ import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.cassandra.KeyspaceAndTableStatements;
 import org.apache.pekko.persistence.cassandra.PluginSettings;
-import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Uses a journal plugin of Pekko like a persistent actor, with one event per request. */
@@ -42,9 +39,6 @@ final class JournalWriter implements MeasuredWriter {
             .setMethod("Deposit")
             .build();
 
-    /** Only with tags can a projection read the stock journal, as it can read Parvi's feed. */
-    private final boolean hasTags;
-
     private final ActorSystem system;
     private final ActorRef journal;
     private final ActorRef answers;
@@ -53,7 +47,6 @@ final class JournalWriter implements MeasuredWriter {
     private final ConcurrentHashMap<Integer, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
     JournalWriter(String plugin, Config config) {
-        hasTags = plugin.startsWith(CassandraBench.STOCK);
         system = ActorSystem.create("bench", config);
         journal = Persistence.get(system).journalFor(plugin, ConfigFactory.empty());
         answers = system.actorOf(Props.create(Answers.class, () -> new Answers(waiting)));
@@ -64,10 +57,7 @@ final class JournalWriter implements MeasuredWriter {
         var request = requests.incrementAndGet();
         var answer = new CompletableFuture<Void>();
         waiting.put(request, answer);
-        Object payload = hasTags
-                ? new Tagged(EVENT, Set.of("" + Math.floorMod(entity.hashCode(), AccountCluster.NODES)))
-                : EVENT;
-        var event = PersistentRepr.apply(payload, revision, entity, "", false, ActorRef.noSender(), writer);
+        var event = PersistentRepr.apply(EVENT, revision, entity, "", false, ActorRef.noSender(), writer);
         List<PersistentEnvelope> messages = List.of(AtomicWrite.apply(event));
         journal.tell(
                 new WriteMessages(CollectionConverters.asScala(messages).toList(), answers, request),
