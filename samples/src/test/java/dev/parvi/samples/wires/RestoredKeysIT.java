@@ -208,7 +208,9 @@ final class RestoredKeysIT {
     /** Returns the ids of the entities whose steps have this mark. */
     private static List<String> marked(String list, String mark, Map<String, String> keys) {
         return keys.keySet().stream()
-                .filter(id -> list.lines().anyMatch(line -> line.contains(keys.get(id) + " ") && line.endsWith(mark)))
+                .filter(id -> list.lines()
+                        .anyMatch(line ->
+                                line.contains(keys.get(id) + " ") && line.matches(".*" + mark + "( \\(.+\\))?")))
                 .toList();
     }
 
