@@ -38,7 +38,7 @@ public final class ConsumerMetrics {
             "parvi.processes.step.failures", "Failed attempts of steps of processes after which another one follows");
 
     private static final Metric.Counter UNSETTLED = Kamon.counter(
-            "parvi.processes.unsettled.effects", "Effects that a run of a process has neither taken nor undone");
+            "parvi.processes.unsettled.effects", "Effects that a run of a process has neither accepted nor undone");
 
     private final String consumer;
     private final Counter handled;

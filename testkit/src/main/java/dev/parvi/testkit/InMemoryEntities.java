@@ -55,7 +55,7 @@ public final class InMemoryEntities implements EntityClient {
     }
 
     /**
-     * Lets {@link #ask} and {@link #advance} throw an {@link AssertionError} if a run of a process leaves an effect that it has neither taken nor
+     * Lets {@link #ask} and {@link #advance} throw an {@link AssertionError} if a run of a process leaves an effect that it has neither accepted nor
      * undone. By default, that is only logged.
      */
     public synchronized InMemoryEntities failingOnUnsettled() {

@@ -147,7 +147,7 @@ public final class Simulation {
         return this;
     }
 
-    /** Lets a seed fail if a run of a process leaves an effect that it has neither taken nor undone. By default, that is only logged. */
+    /** Lets a seed fail if a run of a process leaves an effect that it has neither accepted nor undone. By default, that is only logged. */
     public Simulation failingOnUnsettled() {
         surroundings.failOnUnsettled();
         return this;

@@ -161,7 +161,7 @@ public interface WorkerHost {
          */
         default void onAttemptFailed(String sentence, @Nullable Throwable cause, boolean isLast) {}
 
-        /** Reports an effect that a run of a process has neither taken nor undone. A repeated delivery reports it again. */
+        /** Reports an effect that a run of a process has neither accepted nor undone. A repeated delivery reports it again. */
         default void onUnsettled(String sentence) {}
 
         /** Reports code that works, but should be changed. Each replay reports it again. */

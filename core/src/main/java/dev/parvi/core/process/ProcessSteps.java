@@ -316,8 +316,8 @@ final class ProcessSteps {
             journal.close(
                     call.setTask(taskOf(step, true).setDueMillis(host.tick().millis() + report.getPauseMillis())));
         else
-            throw journal.await(
-                    Calls.lasting(code.retryAfter().orElseGet(code::pause)).setCall(journal.update(call)));
+            throw journal.await(Calls.lasting(code.retryAfter().orElseGet(code::pause))
+                    .setCall(journal.update(call).toBuilder().clearFailure()));
     }
 
     /** Returns whether a step must not occupy its turn. */

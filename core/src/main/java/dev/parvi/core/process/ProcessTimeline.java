@@ -45,14 +45,22 @@ public final class ProcessTimeline {
         final ProcessLine.Builder line = ProcessLine.newBuilder();
         int attempts;
 
+        /** False if an earlier attempt is in events that are erased, or were not read. */
+        boolean hasFirstRecord = true;
+
         void add(ProcessCall call, boolean hasEnded, Timestamp time) {
-            if (!line.hasBegunAt()) line.setBegunAt(time);
+            if (!line.hasBegunAt()) {
+                line.setBegunAt(time);
+                hasFirstRecord = call.getAttempts() == 0;
+            }
             if (!hasEnded) line.clearEndedAt();
             else if (!line.hasEndedAt()) line.setEndedAt(time);
             var hasGivenUp = call.getKind() == ProcessCall.Kind.STEP && call.hasRejection();
-            var failure = hasGivenUp ? call.getRejection().getMessage() : call.getFailure();
+            var failure = hasGivenUp && call.getFailure().isEmpty()
+                    ? call.getRejection().getMessage()
+                    : call.getFailure();
             // Several events can repeat the end of one attempt.
-            if (!failure.isEmpty() && call.getAttempts() != attempts) {
+            if (!failure.isEmpty() && !call.hasValue() && call.getAttempts() != attempts) {
                 line.setFailure(failure).addFailedAt(time);
                 if (line.getFailedAtCount() > FAILURES_MAX) line.removeFailedAt(0);
             }
@@ -85,6 +93,11 @@ public final class ProcessTimeline {
         var begun = event.getWaiting().getCall();
         if (event.hasWaiting()) courseOf(begun).add(begun, false, time);
         var ended = event.getContinued().getCall();
+        if (ended.getJoin().getMode() == ProcessJoin.Mode.STOP || ended.getCancelled())
+            courses.forEach((call, course) -> {
+                if (ended.getJoin().getMembersList().contains(call.place) && !course.line.hasEndedAt())
+                    course.line.setEndedAt(time);
+            });
         if (event.getContinued().hasCall()) courseOf(ended).add(ended, true, time);
     }
 
@@ -97,13 +110,13 @@ public final class ProcessTimeline {
         var call = state.getWait().getCall();
         if (!state.hasWait() || call.getKind() == ProcessCall.Kind.STEP || CallJournal.isJoin(call))
             return Optional.empty();
-        return Optional.ofNullable(courses.get(new Identity(call.getPlace(), call)))
-                .map(course -> course.line
-                        .clone()
-                        .setTime(course.line.getBegunAt())
-                        .clearEndedAt()
-                        .setText("waits for " + Calls.describe(call))
-                        .build());
+        var line = courseOf(call).line.clone().clearEndedAt().setText("waits for " + Calls.describe(call));
+        var lines = lines();
+        return Optional.of(line.setTime(
+                        line.hasBegunAt()
+                                ? line.getBegunAt()
+                                : lines.get(lines.size() - 1).getTime())
+                .build());
     }
 
     public List<ProcessLine> lines() {
@@ -139,6 +152,7 @@ public final class ProcessTimeline {
         var call = state.getCalls(place);
         var course = courses.get(new Identity(place, call));
         var line = course == null ? ProcessLine.newBuilder() : course.line.clone();
+        if (course != null && !course.hasFirstRecord) line.clearBegunAt();
         var isWait = Calls.isTimed(call) || call.getKind() == ProcessCall.Kind.PROCESS;
         line.setTime(line.hasBegunAt() && !isWait ? line.getBegunAt() : timestamp(call.getTimeMillis()));
         var winner = call.getJoin().hasWinner()

@@ -14,8 +14,10 @@ import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessReport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of the code of a step, in a turn or as a task. Turns what the code does into a report. Thread-safe. */
@@ -129,10 +131,21 @@ final class StepCode {
                                 + outcome.getRejection().getMessage(),
                         number == 1 || isLast ? thrown : null,
                         isLast);
-        return isLast
-                ? report.setOutcome(outcome)
-                : report.setPauseMillis(pause().toMillis())
-                        .setFailure(outcome.getRejection().getMessage());
+        report.setFailure(withRootCause(outcome.getRejection().getMessage()));
+        return isLast ? report.setOutcome(outcome) : report.setPauseMillis(pause().toMillis());
+    }
+
+    /** The outer exception often names only the call that has failed. */
+    private String withRootCause(String reason) {
+        var causes = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .skip(1)
+                .limit(20)
+                .toList();
+        if (causes.isEmpty()) return reason;
+        var root = failed(causes.get(causes.size() - 1).toString(), false)
+                .getRejection()
+                .getMessage();
+        return reason.contains(root) ? reason : reason + ", caused by " + root;
     }
 
     /** A pause is up to a quarter shorter, so that the processes which one outage has hit do not return together. */

@@ -8,7 +8,7 @@ import dev.parvi.protobuf.UnsettledEffect;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps the effects that the runs of a process have neither taken nor undone. The last turn of a run has marked their calls. */
+/** Keeps the effects that the runs of a process have neither accepted nor undone. The last turn of a run has marked their calls. */
 public final class Unsettled {
     /** The reply of {@code Get} must fit into a message between nodes. */
     private static final int SHOWN_MAX = 200;
@@ -61,6 +61,6 @@ public final class Unsettled {
     public static String describe(UnsettledEffect effect) {
         return effect.getWhat() + (effect.getWhat().endsWith(effect.getKey()) ? "" : " with the key " + effect.getKey())
                 + (effect.getSucceeded() ? " has succeeded" : " may have taken effect") + " in run " + effect.getRun()
-                + ", and was neither taken nor undone";
+                + ", and was neither accepted nor undone";
     }
 }

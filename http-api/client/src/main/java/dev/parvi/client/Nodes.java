@@ -52,6 +52,17 @@ final class Nodes {
         preferred.updateAndGet(place -> at(place).equals(node) ? place + 1 : place);
     }
 
+    /** Returns whether another program may have taken the address of a node. */
+    boolean areDiscovered() {
+        return areDiscovered;
+    }
+
+    /** Sends further calls elsewhere, also those for the entities of this node. */
+    void onFailed(String node) {
+        avoid(node);
+        owners.forget(node);
+    }
+
     /** The name of a headless service also has the nodes that are starting or stopping. */
     void onUnavailable(String node) {
         if (areDiscovered) avoid(node);

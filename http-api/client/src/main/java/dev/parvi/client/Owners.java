@@ -47,7 +47,7 @@ final class Owners {
         return new Shard(receiver.kind, Math.floorMod(hash ^ (hash >>> 16), shards));
     }
 
-    /** Takes the header of a response. Returns true if it is time to ask the nodes without a name for theirs. */
+    /** Takes the header of a response. Returns true if it is time to ask the nodes for their names. */
     boolean learn(String node, List<String> all, @Nullable Receiver receiver, String header) {
         var parts = PLACEMENT.matcher(header);
         if (!parts.matches()) return false;
@@ -63,10 +63,6 @@ final class Owners {
         var searched = searchedNanos.get();
         return System.nanoTime() - searched >= SEARCH_EVERY_NANOS
                 && searchedNanos.compareAndSet(searched, System.nanoTime());
-    }
-
-    boolean knows(String node) {
-        return nodes.containsValue(node);
     }
 
     /** Sends no requests to this node because of their entities, until it has answered again. */

@@ -284,11 +284,11 @@ public final class ParviClient implements AutoCloseable {
         return nodes;
     }
 
-    /** Takes what a response says about owners. Unknown nodes are asked in the background, so that no call waits for one that is down. */
+    /** Takes what a response says about owners. The search for an unknown owner asks all nodes, because it may have the address of an earlier one. No call waits for it. */
     void learn(String node, Owners.@Nullable Receiver receiver, AttemptResponse answer) {
         var all = nodes.all();
         if (!nodes.owners().learn(node, all, receiver, answer.placement())) return;
-        all.stream().filter(other -> !nodes.owners().knows(other)).forEach(other -> {
+        all.forEach(other -> {
             var request = HttpRequest.newBuilder(URI.create(other + "/"))
                     .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
                     .timeout(options.connectTimeout())

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -12,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,8 @@ final class RetryingCall<R> {
 
     /** A shorter attempt would only time out, and make the outcome unknown. */
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
+
+    private static final int CAUSES_MAX = 20;
 
     private final Call<R> call;
     private final boolean blocks;
@@ -97,6 +103,11 @@ final class RetryingCall<R> {
         parvi.learn(nodes.current(), call.receiver(), answer);
         var verdict = RetryAdvice.of(answer, call.mediaType());
         if (verdict != RetryAdvice.COMPLETED && verdict != RetryAdvice.WAITING) latest = answer.problem();
+        var isFinal = verdict == RetryAdvice.REFUSED || verdict == RetryAdvice.BROKEN;
+        if (isFinal && latest.code().isEmpty() && parvi.nodes().areDiscovered()) {
+            parvi.nodes().onFailed(nodes.current());
+            verdict = verdict == RetryAdvice.REFUSED ? RetryAdvice.AGAIN : RetryAdvice.AGAIN_UNKNOWN;
+        }
         switch (verdict) {
             case COMPLETED -> onReply(answer);
             case WAITING -> {
@@ -157,12 +168,14 @@ final class RetryingCall<R> {
     private void onFailure(@Nullable Throwable failure) {
         if (failure instanceof CancellationException) return;
         latest = Problem.ofSilence(description(failure));
-        var wasSent = !(failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException);
+        // Other failures of a handshake can follow the request, because TLS may renew its keys at any time.
+        var wasSent = !(failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || hasCause(failure, CertificateException.class));
         isUnknown |= wasSent;
         if (wasSent && !(failure instanceof IOException || failure instanceof TimeoutException))
             throw new IllegalStateException(call + " failed: " + failure, failure);
-        parvi.nodes().avoid(nodes.current());
-        parvi.nodes().owners().forget(nodes.current());
+        parvi.nodes().onFailed(nodes.current());
         again(Duration.ZERO);
     }
 
@@ -225,8 +238,15 @@ final class RetryingCall<R> {
 
     private static String description(@Nullable Throwable failure) {
         if (failure instanceof TimeoutException) return "no response in time";
+        if (hasCause(failure, UnresolvedAddressException.class)) return "the host name was not found";
         var message = failure == null ? null : failure.getMessage();
         return message == null ? "no connection" : message;
+    }
+
+    private static boolean hasCause(@Nullable Throwable failure, Class<? extends Throwable> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(type::isInstance);
     }
 
     private synchronized void cancel() {

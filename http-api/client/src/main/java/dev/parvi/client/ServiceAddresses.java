@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 /**
  * The base URLs of the addresses that a name has. Calls cause the lookups, but never wait for one. Thread-safe.
  *
- * <p>An old address may belong to another program by now. A client that was idle therefore uses the name itself until a new lookup has ended.
+ * <p>An old address may belong to another service by now, and only TLS would notice that. Without TLS, a client whose lookups have failed, or that was
+ * idle, therefore uses the name itself until a lookup succeeds.
  */
 final class ServiceAddresses implements Supplier<List<String>> {
     private static final long LOOKUP_EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final URI service;
     private final List<String> byName;
@@ -27,7 +28,7 @@ final class ServiceAddresses implements Supplier<List<String>> {
     private final LongSupplier clock;
     private List<String> found;
     private long lookupNanos;
-    private long usedNanos;
+    private long foundNanos;
     private boolean isLookingUp;
 
     interface Resolver {
@@ -41,15 +42,14 @@ final class ServiceAddresses implements Supplier<List<String>> {
         this.executor = executor;
         this.clock = clock;
         this.found = byName;
-        this.usedNanos = clock.getAsLong();
-        this.lookupNanos = usedNanos - LOOKUP_EVERY_NANOS;
+        this.foundNanos = clock.getAsLong();
+        this.lookupNanos = foundNanos - LOOKUP_EVERY_NANOS;
     }
 
     @Override
     public synchronized List<String> get() {
         var now = clock.getAsLong();
-        if (now - usedNanos > VALID_NANOS) found = byName;
-        usedNanos = now;
+        if (now - foundNanos > VALID_NANOS && !"https".equalsIgnoreCase(service.getScheme())) found = byName;
         if (!isLookingUp && now - lookupNanos >= LOOKUP_EVERY_NANOS) {
             isLookingUp = true;
             lookupNanos = now;
@@ -58,7 +58,6 @@ final class ServiceAddresses implements Supplier<List<String>> {
         return found;
     }
 
-    /** If it fails, the known addresses remain, so that an outage of the name server stops no calls. */
     private void lookUp() {
         List<String> bases = List.of();
         try {
@@ -72,7 +71,10 @@ final class ServiceAddresses implements Supplier<List<String>> {
         } finally {
             synchronized (this) {
                 isLookingUp = false;
-                if (!bases.isEmpty()) found = bases;
+                if (!bases.isEmpty()) {
+                    found = bases;
+                    foundNanos = clock.getAsLong();
+                }
             }
         }
     }

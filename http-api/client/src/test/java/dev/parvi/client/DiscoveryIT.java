@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -77,6 +78,33 @@ class DiscoveryIT {
     }
 
     @Test
+    void calls_leave_an_address_that_another_program_has_taken() throws IOException {
+        start(2);
+        serve(HttpServer.create(), 3, exchange -> (owner == 3 ? node(3) : HostileServer.page(404)).answer(exchange));
+        try (var parvi = discover(ClientOptions.of(URI.create("http://localhost:" + port)), 2, 3)) {
+            awaitRouted(parvi, 3);
+            owner = 2;
+
+            for (var n = 0; n < 5; n++) assertThat(answeringPod(parvi)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void a_new_owner_is_found_at_the_address_of_an_earlier_node() throws IOException {
+        start(2);
+        var number = new AtomicInteger(3);
+        serve(HttpServer.create(), 3, exchange -> node(number.get()).answer(exchange));
+        try (var parvi = discover(ClientOptions.of(URI.create("http://localhost:" + port)), 2, 3)) {
+            awaitRouted(parvi, 3);
+            awaitRouted(parvi, 2);
+            parvi.nodes().avoid("http://127.0.0.3:" + port);
+            number.set(4);
+
+            awaitRouted(parvi, 4);
+        }
+    }
+
+    @Test
     void a_pod_that_is_not_ready_gets_at_most_one_call() throws IOException {
         start(2);
         for (var pod = 3; pod < 9; pod++)
@@ -104,7 +132,7 @@ class DiscoveryIT {
                     var pod = pod(2)) {
                 if (subject.startsWith("dns")) assertThat(answeringPod(parvi)).isEqualTo(2);
                 else {
-                    assertThatThrownBy(() -> answeringPod(parvi)).isInstanceOf(ParviException.class);
+                    assertThatThrownBy(() -> answeringPod(parvi)).isInstanceOf(NotServingException.class);
                     assertThat(pod.received()).isEmpty();
                 }
             }
@@ -140,11 +168,14 @@ class DiscoveryIT {
     }
 
     private void start(int... numbers) throws IOException {
-        for (var pod : numbers)
-            serve(HttpServer.create(), pod, exchange -> {
-                exchange.getResponseHeaders().set(Owners.HEADER, "node=n" + pod + ", owner=n" + owner + ", shards=8");
-                HostileServer.balance(pod, 1).answer(exchange);
-            });
+        for (var pod : numbers) serve(HttpServer.create(), pod, node(pod));
+    }
+
+    private HostileServer.Act node(int number) {
+        return exchange -> {
+            exchange.getResponseHeaders().set(Owners.HEADER, "node=n" + number + ", owner=n" + owner + ", shards=8");
+            HostileServer.balance(number, 1).answer(exchange);
+        };
     }
 
     private void serve(HttpServer server, int pod, HostileServer.Act act) throws IOException {

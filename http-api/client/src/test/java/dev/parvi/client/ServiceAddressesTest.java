@@ -16,11 +16,7 @@ class ServiceAddressesTest {
     private List<String> inDns = List.of("10.0.0.2", "fd00::1");
     private long seconds;
 
-    private final ServiceAddresses service = new ServiceAddresses(
-            URI.create("https://parvi-nodes:8443/a%20b/"),
-            this::resolve,
-            lookups::add,
-            () -> TimeUnit.SECONDS.toNanos(seconds));
+    private ServiceAddresses service = addressesOf("https://parvi-nodes:8443/a%20b/");
 
     @Test
     void calls_use_the_name_until_its_addresses_are_known() {
@@ -35,7 +31,7 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void a_busy_client_keeps_its_addresses_through_an_outage_of_the_name_server() {
+    void a_client_with_tls_keeps_its_addresses_through_an_outage_of_the_name_server() {
         var known = after(0);
         inDns = List.of();
         for (var n = 0; n < 10; n++) assertThat(after(20)).isEqualTo(known);
@@ -44,10 +40,17 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void an_idle_client_forgets_its_addresses() {
-        after(0);
+    void without_tls_even_a_busy_client_forgets_the_addresses_of_a_name_that_is_gone() {
+        service = addressesOf("http://parvi-nodes");
+        var known = after(0);
         inDns = List.of();
-        assertThat(after(31)).containsExactly("https://parvi-nodes:8443/a%20b");
+        for (var n = 0; n < 3; n++) assertThat(after(4)).isEqualTo(known);
+        assertThat(after(4)).containsExactly("http://parvi-nodes");
+    }
+
+    private ServiceAddresses addressesOf(String url) {
+        return new ServiceAddresses(
+                URI.create(url), this::resolve, lookups::add, () -> TimeUnit.SECONDS.toNanos(seconds));
     }
 
     private List<String> after(long pause) {

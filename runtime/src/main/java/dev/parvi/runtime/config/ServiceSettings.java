@@ -29,6 +29,11 @@ public record ServiceSettings(String name, String version) {
                 found.get().getImplementationVersion());
     }
 
+    /** Returns the configuration with this name, unless it has one. */
+    public static Config withName(Config config, String name) {
+        return orElse(config, NAME, name);
+    }
+
     private static Config orElse(Config config, String key, String value) {
         return config.getString(key).isEmpty() ? config.withValue(key, ConfigValueFactory.fromAnyRef(value)) : config;
     }

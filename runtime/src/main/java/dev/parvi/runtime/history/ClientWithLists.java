@@ -34,9 +34,10 @@ public record ClientWithLists(EntityClient entities, EventStore store, Supplier<
     @Override
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         var plan = FieldConditions.planOf(request);
-        return NodeHistory.served(cursors.get()
-                .thenCompose(form -> fill(request, plan, form.stored(request.cursor()), new ArrayList<>())
-                        .thenApply(page -> new ListQuery.Page(page.ids(), form.shown(page.next())))));
+        var form = cursors.get();
+        return NodeHistory.served(form.thenApply(known -> known.stored(request.cursor())))
+                .thenCompose(cursor -> fill(request, plan, cursor, new ArrayList<>()))
+                .thenCombine(form, (page, known) -> new ListQuery.Page(page.ids(), known.shown(page.next())));
     }
 
     @Override

@@ -67,7 +67,9 @@ public final class HistoryRoutes {
             return Answer.problem(422, "unreadable", NodeSettings.sentence(damaged.getMessage()));
         } catch (CommandPipeline.Unreplayable unreadable) {
             return Answer.problem(422, "unreadable", NodeSettings.sentence(unreadable.reason()));
-        } catch (CompletionException | NotServing unavailable) {
+        } catch (NotServing refused) {
+            return Answer.problem(503, "not-serving", NodeSettings.sentence(refused.reason()));
+        } catch (CompletionException unavailable) {
             return Answer.problem(503, "not-serving", "The store does not answer: " + unavailable.getMessage() + ".");
         }
     }

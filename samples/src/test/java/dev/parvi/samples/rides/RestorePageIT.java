@@ -56,10 +56,12 @@ final class RestorePageIT {
             assertThat(operator.run(blocks.remove()).require(0))
                     .contains("exists again: playback/ann", "has its data again: ride/r1");
             operator.run(blocks.remove()).require(0);
+            String list;
             String loop;
             try (var paused = start(blocks.remove(), "new", operator, fares)) {
-                assertThat(operator.run(blocks.remove()).require(6)).doesNotContain("check that");
-                checkListAndRemoveMistake(payments);
+                list = blocks.remove();
+                assertThat(operator.run(list).require(6)).doesNotContain("check that");
+                checkListAndNoteMistake(payments);
                 loop = blocks.remove();
                 assertThat(operator.run(loop).require(0)).contains("not on offer");
                 assertThat(underWay.status(paused.node("A"))).isEqualTo("UNDER_WAY");
@@ -69,6 +71,7 @@ final class RestorePageIT {
             try (var resumed = start(blocks.remove(), "new", operator, fares)) {
                 var node = resumed.node("A");
                 later.awaitOffer(node);
+                operator.run(list).require(6);
                 assertThat(operator.run(loop).require(0).lines()).allMatch(line -> line.endsWith(" 200"));
                 List.of(underWay, later).forEach(journey -> journey.awaitPaid(node));
                 Operator.awaitConsumers(node);
@@ -117,7 +120,7 @@ final class RestorePageIT {
         }
     }
 
-    private void checkListAndRemoveMistake(PaymentService payments) throws IOException {
+    private void checkListAndNoteMistake(PaymentService payments) throws IOException {
         var file = folder.resolve("lost.json");
         var rows = Operator.rows(Files.readString(file));
         assertThat(rows)
@@ -141,9 +144,9 @@ final class RestorePageIT {
                 .allMatch(row ->
                         payments.charges.containsKey(row.path("key").asText().replace("/", "%2F")));
         Files.write(
-                file,
+                folder.resolve("mistakes.json"),
                 rows.stream()
-                        .filter(row -> !row.path("entity").asText().endsWith("5"))
+                        .filter(row -> row.path("entity").asText().endsWith("5"))
                         .map(Object::toString)
                         .toList());
     }

@@ -10,6 +10,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
 import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.core.inspection.Verification.Finding;
+import dev.parvi.core.process.StoredCalls;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
@@ -19,8 +21,10 @@ import dev.parvi.entity.RetryAfter;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
@@ -48,6 +52,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -291,7 +296,8 @@ final class ChangedWireIT {
     void the_timeline_has_the_last_failure_of_a_step_or_task_and_the_state_has_no_data() throws IOException {
         var attempts = new AtomicInteger();
         ProcessContext.Action flaky = key -> {
-            if (attempts.incrementAndGet() % 2 == 1) throw new IOException("refusal " + attempts);
+            if (attempts.incrementAndGet() % 2 == 1)
+                throw new IOException("refusal " + attempts, new TimeoutException("late"));
         };
         begin("flaky", process -> {
             process.step("in turn", flaky);
@@ -301,11 +307,34 @@ final class ChangedWireIT {
 
         assertThat(run(new ProcessesCommand(), "wire/flaky"))
                 .containsSubsequence(
-                        "\"in turn\", after 2 attempts; last failure: java.io.IOException: refusal 1",
+                        "request: {\"from\":\"a\"",
+                        "\"in turn\", after 2 attempts; last failure: java.io.IOException: refusal 1, caused by java.util.concurrent.TimeoutException: late",
                         "\"task\", after 2 attempts; last failure: java.io.IOException: refusal 3");
         assertThat(TestNode.send("GET", management() + "/state/wire/flaky", "").body())
                 .contains("COMPLETED")
                 .doesNotContain("\"request\"", "\"value\"");
+    }
+
+    @Test
+    void a_failure_is_not_in_the_state_which_an_erasure_keeps() {
+        var hourly = Retry.forever().pausing(Duration.ofHours(1), Duration.ofHours(1));
+        begin(
+                "pausing",
+                process -> process.step("mail", 1, hourly, key -> {
+                    throw new IOException("no mailbox of ann");
+                }));
+        awaitWaitFor("pausing", "attempt 2");
+
+        assertThat(run(new ProcessesCommand(), "wire/pausing")).contains("no mailbox of ann");
+        try (var store = openStore()) {
+            var state = ProcessState.getDefaultInstance();
+            for (var entry :
+                    new StoreAdapter(store).read("wire/pausing", 1, 100, 100).join())
+                state = ProcessEvents.apply(state, StoredCalls.eventIn(entry));
+            assertThat(state.toString()).contains("mail").doesNotContain("mailbox");
+        }
+        run(new ProcessesCommand(), "wire/pausing", "--cancel");
+        end("pausing");
     }
 
     @Test
@@ -679,13 +708,17 @@ final class ChangedWireIT {
     }
 
     private static Map<String, Set<String>> adviceFor(EventConsumer<?> next, Consumer<Finding> onFinding) {
-        try (var store = EventStore.open(ConfigFactory.parseMap(Map.of("parvi.persistence.store", store()))
-                .withFallback(ConfigFactory.load()))) {
+        try (var store = openStore()) {
             var work = new OpenWork(
                     store, List.<Entity<?, ?>>of(new Account(), new WireEntity()), same -> same, onFinding);
             work.replay(next);
             return work.advice();
         }
+    }
+
+    private static EventStore openStore() {
+        return EventStore.open(ConfigFactory.parseMap(Map.of("parvi.persistence.store", store()))
+                .withFallback(ConfigFactory.load()));
     }
 
     private static void begin(String id, Consumer<ProcessContext> function) {

@@ -104,8 +104,8 @@ final class Diagnosis {
                     "unsettled-effects",
                     "It has left " + (count == 1 ? "an unsettled effect" : count + " unsettled effects")
                             + ", such as a charge without an answer.",
-                    "Read the keys with parvi processes " + name()
-                            + ". Look each up in the other system, and take the effect back there if it should not stand.");
+                    "Look up its key in the other system, and take the effect back there if it should not stand. The timeline has the key: parvi processes "
+                            + name() + ".");
     }
 
     private void check(LiveView live) {

@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
             "  parvi processes wire --held --older-than 2h --cancel"
         })
 public final class ProcessesCommand implements Callable<Integer> {
+    private static final String UNPRINTED = "[\\p{Cc}\\p{Cf}]+";
     private static final String ROW = "%-40s  %9s  %s%n";
 
     @Parameters(
@@ -107,6 +108,7 @@ public final class ProcessesCommand implements Callable<Integer> {
         if (!refusal.isEmpty()) throw StartFailure.usage(refusal);
         var process = ProcessView.newBuilder();
         ManagementClient.read(node.ask(url, "/process" + ManagementClient.entityPath(only)), process);
+        if (!json) printMessage("request", process.getRequest());
         if (!json)
             for (var line : process.getLinesList())
                 spec.commandLine()
@@ -119,12 +121,17 @@ public final class ProcessesCommand implements Callable<Integer> {
                                                 + (line.getFailure().isEmpty()
                                                         ? ""
                                                         : "; last failure: " + line.getFailure()))
-                                        .replaceAll("\\p{Cntrl}+", " "));
+                                        .replaceAll(UNPRINTED, " "));
+        if (!json) printMessage("result", process.getResult() + process.getRejection());
         show(process.build());
         if (!json && action == null && process.getHeld())
             spec.commandLine().getOut().println(process.getAdvice());
         spec.commandLine().getOut().flush();
         return StartFailure.Exit.OK.code();
+    }
+
+    private void printMessage(String label, String message) {
+        if (!message.isEmpty()) spec.commandLine().getOut().println(label + ": " + message.replaceAll(UNPRINTED, " "));
     }
 
     private Duration age() {
@@ -166,7 +173,7 @@ public final class ProcessesCommand implements Callable<Integer> {
                     process.hasStartedAt() ? TextFormats.age(process.getStartedAt(), Instant.now()) : "",
                     (process.getDetail() + "  " + process.getCustomStatus())
                             .strip()
-                            .replaceAll("\\p{Cntrl}+", " "));
+                            .replaceAll(UNPRINTED, " "));
         out.flush();
     }
 

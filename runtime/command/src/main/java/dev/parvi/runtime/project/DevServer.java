@@ -11,6 +11,7 @@ import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
+import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.project.ProjectFiles.Stamp;
 import dev.parvi.tasks.Daemons;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -68,7 +70,9 @@ public final class DevServer implements AutoCloseable {
                     + " has no pom.xml or build.gradle.kts: use the folder of a project, such as parvi new creates.");
         var config = layers.effective();
         this.layers = layers;
-        this.config = ConfigFactory.parseResources(DevServer.class, "node.conf").withFallback(config);
+        // The classes have no manifest, and parvi new names the folder like the artifact.
+        this.config = ConfigFactory.parseResources(DevServer.class, "node.conf")
+                .withFallback(ServiceSettings.withName(config, Objects.toString(folder.getFileName(), "")));
         this.output = output;
         this.announcement = announcement;
         var http = NodeSettings.reading(() -> HttpSettings.from(config));
@@ -79,7 +83,7 @@ public final class DevServer implements AutoCloseable {
                 ? EntityJars.NONE
                 : EntityJars.copy(settings.entityFolders(), settings.data());
         this.files = new ProjectFiles(folder, Thread::sleep);
-        this.build = new ProjectBuild(folder, EntityCatalog.loader(jars.folders()));
+        this.build = new ProjectBuild(folder, EntityCatalog.loader(jars.folders()), output);
     }
 
     private static ConnectionForwarder listen(InetSocketAddress address) {

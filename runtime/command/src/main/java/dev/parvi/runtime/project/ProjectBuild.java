@@ -8,19 +8,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Compiles the project in the fastest way that its build tool and its languages allow, and loads the result. */
 final class ProjectBuild {
     private final Path project;
     private final Path compiledByMaven;
     private final ClassLoader parvi;
+    private final Consumer<String> output;
     private final ToolRun tool;
     private final MavenRun maven;
     private final JavaBuild java;
 
     /** @param parvi the class loader of Parvi, and of entities that do not belong to the project */
-    ProjectBuild(Path project, ClassLoader parvi) {
+    ProjectBuild(Path project, ClassLoader parvi, Consumer<String> output) {
+        this.output = output;
         this.project = project;
         this.compiledByMaven = project.resolve(ProjectFiles.TARGET).resolve("classes");
         this.parvi = parvi;
@@ -44,9 +46,11 @@ final class ProjectBuild {
     /** Returns the class path at run time. */
     private List<Path> compile(Map<Path, Stamp> files) throws BuildFailure, IOException, InterruptedException {
         if (!files.containsKey(ProjectFiles.POM)) return new GradleRun(project, tool).compile();
-        var hasKotlin = files.keySet().stream().anyMatch(file -> file.toString().endsWith(".kt"));
-        var quick = hasKotlin ? Optional.<List<Path>>empty() : java.compile(files);
-        return quick.isPresent() ? quick.get() : compileWithMaven();
+        if (files.keySet().stream().anyMatch(file -> file.toString().endsWith(".kt"))) return compileWithMaven();
+        var quick = java.compile(files);
+        if (quick.isPresent()) return quick.get();
+        output.accept("Compiling with Maven, which is slower, because only Maven can apply the compiler's settings");
+        return compileWithMaven();
     }
 
     private List<Path> compileWithMaven() throws BuildFailure, IOException, InterruptedException {
