@@ -317,10 +317,10 @@ final class ChangedWireIT {
 
     @Test
     void a_failure_is_not_in_the_state_which_an_erasure_keeps() {
-        var hourly = Retry.forever().pausing(Duration.ofHours(1), Duration.ofHours(1));
+        var slow = Retry.forever().pausing(Duration.ofMinutes(5), Duration.ofMinutes(5));
         begin(
                 "pausing",
-                process -> process.step("mail", 1, hourly, key -> {
+                process -> process.step("mail", 1, slow, key -> {
                     throw new IOException("no mailbox of ann");
                 }));
         awaitWaitFor("pausing", "attempt 2");
