@@ -189,7 +189,7 @@ class ChartTest {
                 .orElseThrow();
         assertThat(service.at("/spec/publishNotReadyAddresses").booleanValue()).isTrue();
         assertThat(service.at("/spec/clusterIP").textValue()).isEqualTo("None");
-        assertThat(service.at("/spec/ports/0/name").textValue()).isEqualTo("management");
+        assertThat(service.at("/spec/ports").findValuesAsText("name")).containsExactly("http", "management", "remote");
         var nodes = only("StatefulSet", "small");
         assertThat(nodes.at("/spec/serviceName").textValue()).isEqualTo("parvi-nodes");
         assertThat(nodes.at("/spec/podManagementPolicy").textValue()).isEqualTo("Parallel");
