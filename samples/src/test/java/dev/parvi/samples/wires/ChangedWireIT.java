@@ -10,6 +10,9 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
 import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.core.inspection.Verification.Finding;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.memory.InMemoryStore;
+import dev.parvi.core.process.ProcessTimeline;
 import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
@@ -24,6 +27,7 @@ import dev.parvi.process.ProcessContext;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
@@ -327,14 +331,58 @@ final class ChangedWireIT {
 
         assertThat(run(new ProcessesCommand(), "wire/pausing")).contains("no mailbox of ann");
         try (var store = openStore()) {
-            var state = ProcessState.getDefaultInstance();
-            for (var entry :
-                    new StoreAdapter(store).read("wire/pausing", 1, 100, 100).join())
-                state = ProcessEvents.apply(state, StoredCalls.eventIn(entry));
-            assertThat(state.toString()).contains("mail").doesNotContain("mailbox");
+            assertThat(stateOf(new StoreAdapter(store), "wire/pausing").toString())
+                    .contains("mail")
+                    .doesNotContain("mailbox");
         }
         run(new ProcessesCommand(), "wire/pausing", "--cancel");
         end("pausing");
+    }
+
+    @Test
+    void a_timeline_ends_a_cancelled_task_and_shows_a_wait_whose_events_are_gone() {
+        var slow = Retry.forever().pausing(Duration.ofMinutes(5), Duration.ofMinutes(5));
+        begin("racing", process -> {
+            var mail = process.startStep(
+                    "mail",
+                    1,
+                    slow,
+                    key -> {
+                        throw new IOException("no mailbox");
+                    },
+                    done -> {});
+            Release.awaitApproval(process);
+            mail.cancel();
+            process.sleep(Duration.ofDays(1));
+        });
+        awaitWaitFor("racing", "attempt 2");
+        WireHttpClient.of(parvi, "racing")
+                .approve(Approval.getDefaultInstance())
+                .send();
+        awaitWaitFor("racing", "sleep");
+
+        try (var store = openStore()) {
+            var logs = new StoreAdapter(store);
+            var state = stateOf(logs, "wire/racing");
+            assertThat(ProcessTimeline.read(logs, "wire/racing", state).join().lines())
+                    .filteredOn(line -> line.getFailure().contains("no mailbox"))
+                    .singleElement()
+                    .matches(ProcessLine::hasEndedAt);
+
+            var erased = ProcessTimeline.read(new StoreAdapter(new InMemoryStore()), "wire/racing", state)
+                    .join();
+            assertThat(erased.lines()).noneMatch(ProcessLine::hasBegunAt);
+            assertThat(erased.currentWait().orElseThrow().getText()).contains("sleep");
+        }
+        run(new ProcessesCommand(), "wire/racing", "--cancel");
+        end("racing");
+    }
+
+    private static ProcessState stateOf(Logs logs, String process) {
+        var state = ProcessState.getDefaultInstance();
+        for (var entry : logs.read(process, 1, 100, 100).join())
+            state = ProcessEvents.apply(state, StoredCalls.eventIn(entry));
+        return state;
     }
 
     @Test
