@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs generated processes under all faults and restores, judges them by the provider's ledger, and shows that this finds broken engines. */
+/**
+ * Runs generated processes under all faults and restores, judges them by the provider's ledger, and shows that this finds broken engines. Each charge
+ * is made once, and is used, undone, listed as unsettled, or listed by {@code parvi lost}.
+ */
 @Tag("unit")
 final class LedgerSimulationTest {
     /** Enough for all methods and cases, and to find each of the broken variants below. */

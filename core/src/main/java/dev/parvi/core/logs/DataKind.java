@@ -12,26 +12,41 @@ import org.jspecify.annotations.Nullable;
 public enum DataKind {
     // spotless:off
     //                name                     about            copy           restore                  deletion           erasure            age
+    // The events of an entity, with the outcomes of their commands.
     EVENTS(           "",                      About.ENTITY,    Copy.ENTRIES,  Restore.AS_COPIED,       Rule.BEFORE_STATE, Rule.BEFORE_STATE, Rule.BEFORE_STATE),
     SNAPSHOTS(        null,                    About.ENTITY,    Copy.ENTRIES,  Restore.AS_COPIED,       Rule.WITH_EVENTS,  Rule.WITH_EVENTS,  Rule.WITH_EVENTS),
+    // The places of an entity in lists.
     INDEX_ENTRIES(    null,                    About.ENTITY,    Copy.NONE,     Restore.ANEW,            Rule.BY_THE_EVENT, Rule.BY_THE_EVENT, Rule.KEPT),
+    // An entity's decisions on commands of consumers, timers and connectors.
     OUTCOMES(         ".outcomes/",            About.ENTITY,    Copy.ENTRIES,  Restore.WITHOUT_INTENTS, Rule.DECISIONS,    Rule.DECISIONS,    Rule.DECISIONS),
+    // The time of the newest removed key, and erased outcomes.
     REMOVED_OUTCOMES( ".removed/",             About.ENTITY,    Copy.ENTRIES,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.OLD_ENTRIES),
+    // The digests of removed keys that contain no time.
     REMOVED_KEYS(     ".keys/",                About.ENTITY,    Copy.ENTRIES,  Restore.AS_COPIED,       Rule.OF_CLIENTS,   Rule.KEPT,         Rule.OF_CLIENTS),
+    // The commands, results of steps and answers that a consumer has recorded for an entity's events.
     STEPS(            ".steps/",               About.DELIVERY,  Copy.ENTRIES,  Restore.AS_COPIED,       Rule.OF_EVENTS,    Rule.OF_EVENTS,    Rule.OF_EVENTS),
+    // Up to which event the outcomes of a sender may be removed.
     HANDLED_MARKS(    ".done/",                About.DELIVERY,  Copy.ENTRIES,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     TIMERS(           null,                    About.DELIVERY,  Copy.PROGRESS, Restore.AS_COPIED,       Rule.NEVER_SENT,   Rule.NEVER_SENT,   Rule.KEPT),
+    // This and the next: what consumers continue with after a restore or an import.
     BACKLOGS(         ".consumer/.backlog/",   About.STORE,     Copy.PROGRESS, Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     IMPORTS(          ".consumer/.imports/",   About.STORE,     Copy.PROGRESS, Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // This and the next: the progress of a pass over a type.
     RETENTION_PASSES( ".consumer/.retention/", About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     ANSWER_PASSES(    ".consumer/.answers/",   About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // Hashes of the partitions of a Pekko journal that the next pass can skip.
     JOURNAL_PASSES(   ".consumer/.journals/",  About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // The claims of copies, for which removals wait.
     COPIES(           ".consumer/.copies",     About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // The cursor and the held events of a worker. An append also fences the worker's timers.
     POSITIONS(        ".consumer/",            About.STORE,     Copy.PROGRESS, Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // This and the next two: what releases have declared.
     CONSUMERS(        ".consumers",            About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     SCHEMAS(          ".schema",               About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     RPCS(             ".rpcs",                 About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // The ids that a Kafka topic has had, where its groups began, and its latest gaps.
     TOPICS(           ".topics/",              About.STORE,     Copy.ENTRIES,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // This and the next four: the state of this store.
     INDEXES(          ".indexes",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     ROSTER(           ".members",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     CLUSTER(          ".cluster",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),

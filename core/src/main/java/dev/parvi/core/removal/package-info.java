@@ -16,6 +16,9 @@
  * of a type, and {@link dev.parvi.core.removal.Aging} finds what is old. It also asks an idle entity to store an event with its state, or to expire.
  * An expiry is a checkpoint of the initial state at which the entity forgets its past, so the purger treats it like an erasure.
  *
+ * <p>The claim of a stopped backup or standby expires after two minutes, and erasures and deletions continue. A removal by age never waits: it stops at
+ * the first event that a consumer or a copy still needs.
+ *
  * <p>Clocks decide only when data goes, never whether a command is executed.
  *
  * <p>A deletion stores a tombstone like any other event, because a late retry would otherwise run on a new entity. It comes first, or a

@@ -35,6 +35,7 @@
  * dev.parvi.core.positions.Positions}). A {@link dev.parvi.core.workers.TransactionalConsumer} also fences the events that it handles.
  *
  * <p><b>Timers</b> ({@code DueTimers}) are sent when the events that their entity has at the due time are handled, because one may cancel them.
+ * A timer is removed only after its command has an outcome. After a crash, it may therefore be set or sent again, but with the same key.
  */
 @NullMarked
 package dev.parvi.core.workers;

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs generated processes while their code changes, and shows that the oracle finds broken engines. */
+/**
+ * Runs generated processes while their code changes, and shows that the oracle finds broken engines. A process must follow the old or the new code
+ * exactly, or be held after a warning of {@code parvi verify}. An edit under {@code isAfter} must hold none.
+ */
 @Tag("unit")
 public final class EditSimulationTest {
     /** Enough to find each of the broken variants below. */
