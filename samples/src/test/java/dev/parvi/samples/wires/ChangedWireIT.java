@@ -355,7 +355,8 @@ final class ChangedWireIT {
             mail.cancel();
             process.sleep(Duration.ofDays(1));
         });
-        awaitWaitFor("racing", "attempt 2");
+        await().atMost(WAIT_MAX)
+                .until(() -> run(new ProcessesCommand(), "wire/racing").contains("no mailbox"));
         WireHttpClient.of(parvi, "racing")
                 .approve(Approval.getDefaultInstance())
                 .send();
