@@ -39,7 +39,7 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         var opened = connections.openReader();
         session = opened;
         connections.endAbandoned(opened);
-        running.forget();
+        running.renew(opened.connection);
         onConnected.run();
         // A node without commands must continue its feed too.
         if (connections.hasWritten()) connections.continueFeed(opened);

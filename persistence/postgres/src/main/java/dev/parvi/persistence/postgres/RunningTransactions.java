@@ -54,9 +54,8 @@ final class RunningTransactions {
     /** Returns whether a transaction that holds up the feed has turned out to be unrelated. */
     synchronized boolean isUnrelated(long id, Connection connection) throws SQLException {
         if (!mayWrite.containsKey(id) && System.nanoTime() - nextLookAt >= 0) {
-            var found = new HashMap<Long, Boolean>();
-            for (var each : Queries.all(connection, FIND, row -> Map.entry(row.getLong(1), row.getBoolean(2))))
-                found.put(each.getKey(), each.getValue() && mayWrite.getOrDefault(each.getKey(), true));
+            var found = look(connection);
+            found.replaceAll((each, hasLock) -> hasLock && mayWrite.getOrDefault(each, true));
             mayWrite = found;
             nextLookAt = System.nanoTime() + LOOKS_APART_NANOS;
             // One that has ended meanwhile holds up nothing either.
@@ -65,10 +64,20 @@ final class RunningTransactions {
         return !mayWrite.getOrDefault(id, true);
     }
 
-    /** Call it for each new connection: after a crash or on another server, the same ids belong to other transactions. */
-    synchronized void forget() {
-        mayWrite = Map.of();
+    /**
+     * Call it for each new connection: after a crash or on another server, the same ids belong to other transactions. Merely forgetting them would
+     * move the horizon back for a reader that has already waited for it.
+     */
+    synchronized void renew(Connection connection) throws SQLException {
+        mayWrite = mayWrite.containsValue(false) ? look(connection) : Map.of();
         nextLookAt = System.nanoTime();
+    }
+
+    private static Map<Long, Boolean> look(Connection connection) throws SQLException {
+        var found = new HashMap<Long, Boolean>();
+        for (var each : Queries.all(connection, FIND, row -> Map.entry(row.getLong(1), row.getBoolean(2))))
+            found.put(each.getKey(), each.getValue());
+        return found;
     }
 
     /** Returns for how long all remaining events have been seen to wait for this transaction. */

@@ -209,6 +209,41 @@ final class PostgresFeedIT {
         assertThat(reader.next().events()).hasSize(1);
     }
 
+    /** Connections are also opened in the background, and so between two queries for the end of the feed, or for a cut. */
+    @Test
+    void a_new_connection_does_not_move_the_feed_back_to_a_foreign_transaction() throws SQLException {
+        var unrelated = foreignConnection();
+        execute(unrelated, "SELECT pg_current_xact_id()");
+        client.append("a", 0, "w", "one");
+        get(store.awaitFeed());
+        var mark = get(store.changeMark());
+
+        ask("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'parvi'");
+
+        // Unlike the other reads, this one does not examine a transaction that holds it up.
+        var later = Awaitility.await()
+                .atMost(WAIT_MAX)
+                .ignoreExceptions()
+                .until(() -> get(store.changeMark()), any -> true);
+        assertThat(later).isNotEmpty().isEqualTo(mark);
+    }
+
+    /** The late lock stands for a writer that has got the same id after a crash of the server. */
+    @Test
+    void a_new_connection_does_not_trust_the_ids_of_unrelated_transactions() throws SQLException {
+        var other = foreignConnection();
+        long id = Queries.all(other, "SELECT pg_current_xact_id()::text::bigint", row -> row.getLong(1))
+                .get(0);
+        client.append("a", 0, "w", "one");
+        var running = new RunningTransactions();
+        assertThat(running.isUnrelated(id, foreignConnection())).isTrue();
+
+        execute(other, "SELECT FROM entity FOR UPDATE");
+        running.renew(foreignConnection());
+
+        assertThat(running.unrelated()).doesNotContain(id);
+    }
+
     /** Each savepoint has its own number. The server lists them in no order, so a few transactions have many. */
     @Test
     void savepoints_of_foreign_transactions_do_not_delay_the_feed() throws SQLException {
