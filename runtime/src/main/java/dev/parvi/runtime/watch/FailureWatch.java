@@ -33,7 +33,8 @@ public final class FailureWatch {
         this.departures = new Departures(system);
         this.handshakes = Handshakes.from(fromHost, HANDSHAKE_MAX);
         this.membership = inStore.membership();
-        PekkoShortcuts.takeOverResolver(system);
+        // Nothing waits for it, because each round of the probes corrects the resolver.
+        var unused = PekkoShortcuts.takeOverResolver(system);
         this.probes = DelayProbes.start(system, detector, membership);
         inStore.watchWith(() -> detector.observations(now()), departures::remove);
     }

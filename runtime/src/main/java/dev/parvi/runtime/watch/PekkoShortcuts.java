@@ -1,6 +1,7 @@
 package dev.parvi.runtime.watch;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -8,6 +9,7 @@ import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.LeaderChanged;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import scala.Option;
@@ -35,21 +37,14 @@ final class PekkoShortcuts {
 
     /**
      * A resolver acts only on the node that it believes to be the leader. From now on, it learns of leaders only through {@link #letResolverDecide}.
-     * A timer that others reset would expire while the process is paused. Call it before the node joins.
+     * A timer that others reset would expire while the process is paused. If the node joins before the result is complete, the resolver may learn
+     * of a leader, and believes in it until the next call of {@link #letResolverDecide}.
      */
-    static void takeOverResolver(ActorSystem system) {
-        var cluster = Cluster.get(system);
+    static CompletionStage<Void> takeOverResolver(ActorSystem system) {
         // The resolver may not exist yet, and answers only when it has subscribed.
-        var unused = system.actorSelection(RESOLVER)
-                .resolveOne(RETRY)
-                .whenCompleteAsync(
-                        (resolver, missing) -> {
-                            if (missing == null) cluster.unsubscribe(resolver, LeaderChanged.class);
-                            else
-                                system.scheduler()
-                                        .scheduleOnce(RETRY, () -> takeOverResolver(system), system.dispatcher());
-                        },
-                        Runnable::run);
+        return Patterns.retry(() -> system.actorSelection(RESOLVER).resolveOne(RETRY), Integer.MAX_VALUE, RETRY, system)
+                .thenAcceptAsync(
+                        resolver -> Cluster.get(system).unsubscribe(resolver, LeaderChanged.class), Runnable::run);
     }
 
     static void letResolverDecide(ActorSystem system, boolean decides) {

@@ -54,7 +54,8 @@ class PekkoShortcutsIT {
     @BeforeEach
     void join() {
         systems.forEach(ClusterSharding::get);
-        systems.forEach(PekkoShortcuts::takeOverResolver);
+        for (var system : systems)
+            assertThat(PekkoShortcuts.takeOverResolver(system)).succeedsWithin(WITHIN);
         cluster.join(cluster.selfAddress());
         await().atMost(WITHIN).until(() -> Seniority.choosesSelf(cluster));
         systems.subList(1, 3).forEach(system -> Cluster.get(system).join(cluster.selfAddress()));
