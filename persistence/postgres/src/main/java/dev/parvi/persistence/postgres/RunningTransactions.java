@@ -11,13 +11,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which running transactions cannot store events, and for how long the feed has waited for another one. All connections of a store share it.
  * Thread-safe.
  *
  * <p>A writer locks a table before it gets its id, and keeps the lock until its end. So a transaction that a snapshot lists, and that has no such lock
- * afterwards, is unrelated for good.
+ * afterwards, is unrelated for good. That verdict must last, also if the transaction takes such a lock later: otherwise the horizon would move back
+ * for a reader that has already waited for it. But after a crash or on another server, the same id belongs to another transaction, so a verdict is
+ * tied to the session that runs the transaction.
  */
 final class RunningTransactions {
     /** A read of {@code pg_locks} locks the whole lock manager. */
@@ -26,7 +29,8 @@ final class RunningTransactions {
     private static final String FIND =
             "WITH held AS MATERIALIZED (SELECT * FROM pg_locks) SELECT running::text::bigint, own.virtualtransaction IN"
                     + " (SELECT virtualtransaction FROM held WHERE locktype = 'relation' AND mode IN ('RowShareLock', 'RowExclusiveLock')"
-                    + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND relation IN ('entity'::regclass, 'event'::regclass))"
+                    + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND relation IN ('entity'::regclass, 'event'::regclass)),"
+                    + " extract(epoch FROM pg_postmaster_start_time()) || ' ' || own.pid || ' ' || own.virtualtransaction"
                     + " FROM pg_snapshot_xip(pg_current_snapshot()) AS running JOIN held AS own"
                     + " ON own.transactionid = running::xid AND own.mode = 'ExclusiveLock' AND own.granted";
 
@@ -37,47 +41,53 @@ final class RunningTransactions {
                     + " SELECT format('the prepared transaction %L of the role %s', gid, owner), extract(epoch FROM now() - prepared)::bigint"
                     + " FROM pg_prepared_xacts WHERE transaction = ?::xid8::xid";
 
-    /** Whether each transaction of the last look may store events, by id. */
-    private volatile Map<Long, Boolean> mayWrite = Map.of();
+    /** The transactions of the last look, by id. */
+    private volatile Map<Long, Verdict> verdicts = Map.of();
 
     private long nextLookAt = System.nanoTime();
     private long heldUpBy;
     private long sinceNanos;
 
+    /** @param session null for a prepared transaction, which Parvi never has */
+    private record Verdict(boolean isUnrelated, @Nullable String session) {
+        Verdict after(@Nullable Verdict earlier) {
+            var lasts = earlier != null && earlier.isUnrelated && (session == null || session.equals(earlier.session));
+            return lasts ? earlier : this;
+        }
+    }
+
     long[] unrelated() {
-        return mayWrite.entrySet().stream()
-                .filter(each -> !each.getValue())
+        return verdicts.entrySet().stream()
+                .filter(each -> each.getValue().isUnrelated)
                 .mapToLong(Map.Entry::getKey)
                 .toArray();
     }
 
     /** Returns whether a transaction that holds up the feed has turned out to be unrelated. */
     synchronized boolean isUnrelated(long id, Connection connection) throws SQLException {
-        if (!mayWrite.containsKey(id) && System.nanoTime() - nextLookAt >= 0) {
-            var found = look(connection);
-            found.replaceAll((each, hasLock) -> hasLock && mayWrite.getOrDefault(each, true));
-            mayWrite = found;
+        var looks = !verdicts.containsKey(id) && System.nanoTime() - nextLookAt >= 0;
+        if (looks) {
+            look(connection);
             nextLookAt = System.nanoTime() + LOOKS_APART_NANOS;
-            // One that has ended meanwhile holds up nothing either.
-            return !found.getOrDefault(id, false);
         }
-        return !mayWrite.getOrDefault(id, true);
+        var verdict = verdicts.get(id);
+        // One that has ended meanwhile holds up nothing either.
+        return verdict == null ? looks : verdict.isUnrelated;
     }
 
-    /**
-     * Call it for each new connection: after a crash or on another server, the same ids belong to other transactions. Merely forgetting them would
-     * move the horizon back for a reader that has already waited for it.
-     */
+    /** Call it for each new connection, because the server may have crashed or changed. */
     synchronized void renew(Connection connection) throws SQLException {
-        mayWrite = mayWrite.containsValue(false) ? look(connection) : Map.of();
+        if (unrelated().length > 0) look(connection);
+        else verdicts = Map.of();
         nextLookAt = System.nanoTime();
     }
 
-    private static Map<Long, Boolean> look(Connection connection) throws SQLException {
-        var found = new HashMap<Long, Boolean>();
-        for (var each : Queries.all(connection, FIND, row -> Map.entry(row.getLong(1), row.getBoolean(2))))
-            found.put(each.getKey(), each.getValue());
-        return found;
+    private void look(Connection connection) throws SQLException {
+        var found = new HashMap<Long, Verdict>();
+        for (var each : Queries.all(
+                connection, FIND, row -> Map.entry(row.getLong(1), new Verdict(!row.getBoolean(2), row.getString(3)))))
+            found.put(each.getKey(), each.getValue().after(verdicts.get(each.getKey())));
+        verdicts = found;
     }
 
     /** Returns for how long all remaining events have been seen to wait for this transaction. */

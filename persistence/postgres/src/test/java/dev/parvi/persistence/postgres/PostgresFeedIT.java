@@ -217,6 +217,8 @@ final class PostgresFeedIT {
         client.append("a", 0, "w", "one");
         get(store.awaitFeed());
         var mark = get(store.changeMark());
+        // From now on, it looks like a writer.
+        execute(unrelated, "SELECT FROM entity FOR UPDATE");
 
         ask("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'parvi'");
 
@@ -226,22 +228,6 @@ final class PostgresFeedIT {
                 .ignoreExceptions()
                 .until(() -> get(store.changeMark()), any -> true);
         assertThat(later).isNotEmpty().isEqualTo(mark);
-    }
-
-    /** The late lock stands for a writer that has got the same id after a crash of the server. */
-    @Test
-    void a_new_connection_does_not_trust_the_ids_of_unrelated_transactions() throws SQLException {
-        var other = foreignConnection();
-        long id = Queries.all(other, "SELECT pg_current_xact_id()::text::bigint", row -> row.getLong(1))
-                .get(0);
-        client.append("a", 0, "w", "one");
-        var running = new RunningTransactions();
-        assertThat(running.isUnrelated(id, foreignConnection())).isTrue();
-
-        execute(other, "SELECT FROM entity FOR UPDATE");
-        running.renew(foreignConnection());
-
-        assertThat(running.unrelated()).doesNotContain(id);
     }
 
     /** Each savepoint has its own number. The server lists them in no order, so a few transactions have many. */

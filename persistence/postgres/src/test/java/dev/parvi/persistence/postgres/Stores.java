@@ -26,9 +26,9 @@ final class Stores {
     }
 
     /** Starts a separate server for tests that harm it. Skips the test if PostgreSQL is not available. */
-    static PostgresServer startNew() {
+    static PostgresServer startNew(String... options) {
         requireInstalled();
-        return PostgresServer.startNew();
+        return PostgresServer.startNew(options);
     }
 
     private static void requireInstalled() {

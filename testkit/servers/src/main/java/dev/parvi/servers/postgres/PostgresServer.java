@@ -299,6 +299,11 @@ public final class PostgresServer implements AutoCloseable {
         stopped();
     }
 
+    /** Stops one process of the server, such as the writer of its log. */
+    public void freeze(long pid) {
+        signal("STOP", processes().stream().filter(each -> each.pid() == pid).toList());
+    }
+
     public void thaw() {
         signal("CONT", processes());
     }
