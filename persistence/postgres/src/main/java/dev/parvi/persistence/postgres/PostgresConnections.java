@@ -52,6 +52,7 @@ final class PostgresConnections {
     private final AtomicLong offset = new AtomicLong();
     private final AtomicLong server = new AtomicLong();
     private final AtomicLong serverChanges = new AtomicLong();
+    private final RunningTransactions.ByServer running = new RunningTransactions.ByServer();
 
     /** Which address of a name is tried first. */
     private final AtomicInteger address = new AtomicInteger();
@@ -106,6 +107,10 @@ final class PostgresConnections {
 
     long serverChanges() {
         return serverChanges.get();
+    }
+
+    RunningTransactions runningOn(Session session) {
+        return running.on(session.server);
     }
 
     /** A server is made read-only when another one takes over, so a node must not read there either. */

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a reader thread, opened when it is needed. */
 final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private final PostgresConnections connections;
-    private final RunningTransactions running;
     private final StandbyBarrier barrier;
     private final Runnable onConnected;
     private final boolean verifySnapshots;
@@ -19,13 +18,8 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private @Nullable PostgresReads reads;
 
     PostgresReader(
-            PostgresConnections connections,
-            RunningTransactions running,
-            StandbyBarrier barrier,
-            Runnable onConnected,
-            boolean verifySnapshots) {
+            PostgresConnections connections, StandbyBarrier barrier, Runnable onConnected, boolean verifySnapshots) {
         this.connections = connections;
-        this.running = running;
         this.barrier = barrier;
         this.onConnected = onConnected;
         this.verifySnapshots = verifySnapshots;
@@ -39,6 +33,7 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         var opened = connections.openReader();
         session = opened;
         connections.endAbandoned(opened);
+        var running = connections.runningOn(opened);
         running.renew(opened.connection);
         onConnected.run();
         // A node without commands must continue its feed too.

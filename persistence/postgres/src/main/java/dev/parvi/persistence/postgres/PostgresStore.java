@@ -59,10 +59,9 @@ final class PostgresStore extends SqlStore<PostgresReads> {
                         .limit(connections.settings().writers())
                         .toList(),
                 () -> readers().yieldConnection());
-        var running = new RunningTransactions();
-        this.barrier = new StandbyBarrier(connections, running);
-        var readers = Stream.generate(() -> new PostgresReader(
-                        connections, running, barrier, this::onConnected, settings.verifySnapshots()))
+        this.barrier = new StandbyBarrier(connections);
+        var readers = Stream.generate(
+                        () -> new PostgresReader(connections, barrier, this::onConnected, settings.verifySnapshots()))
                 .limit(connections.settings().readers())
                 .toList();
         this.readers = new ReaderPool<>(readers, settings.readerQueueMax(), writers::yieldOne);

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which running transactions cannot store events, and for how long the feed has waited for another one. All connections of a store share it.
- * Thread-safe.
+ * Remembers which running transactions cannot store events, and for how long the feed has waited for another one. All connections of a store to one
+ * server share it. Thread-safe.
  *
  * <p>A writer locks a table before it gets its id, and keeps the lock until its end. So a transaction that a snapshot lists, and that has no such lock
  * afterwards, is unrelated for good. That verdict must last, also if the transaction takes such a lock later: otherwise the horizon would move back
@@ -48,11 +48,28 @@ final class RunningTransactions {
     private long heldUpBy;
     private long sinceNanos;
 
+    /** After a failover, some connections may still lead to the former primary, where the same ids belong to other transactions. */
+    static final class ByServer {
+        private final Map<Long, RunningTransactions> all = new HashMap<>();
+        private RunningTransactions newest = new RunningTransactions();
+
+        /** The result for a new server is valid after {@link RunningTransactions#renew}. */
+        synchronized RunningTransactions on(long server) {
+            return all.computeIfAbsent(server, unknown -> {
+                var next = new RunningTransactions();
+                // A prepared transaction outlasts its server.
+                next.verdicts = newest.verdicts;
+                newest = next;
+                return next;
+            });
+        }
+    }
+
     /** @param session null for a prepared transaction, which Parvi never has */
     private record Verdict(boolean isUnrelated, @Nullable String session) {
         Verdict after(@Nullable Verdict earlier) {
-            var lasts = earlier != null && earlier.isUnrelated && (session == null || session.equals(earlier.session));
-            return lasts ? earlier : this;
+            if (earlier == null || !earlier.isUnrelated) return this;
+            return session == null || session.equals(earlier.session) ? earlier : this;
         }
     }
 

@@ -43,7 +43,6 @@ final class StandbyBarrier {
     private static final long SETTING_KEPT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final PostgresConnections connections;
-    private final RunningTransactions running;
     /** Its threads end when they are idle, so it needs no shutdown. */
     private final ThreadPoolExecutor answers;
     /** The answers that wait for the next commit, by {@link Session#server}. A server has an entry while a reader commits there. */
@@ -53,9 +52,8 @@ final class StandbyBarrier {
     private volatile Confirmed confirmed = new Confirmed(0, "");
     private volatile long lapseEndsAt = System.nanoTime();
 
-    StandbyBarrier(PostgresConnections connections, RunningTransactions running) {
+    StandbyBarrier(PostgresConnections connections) {
         this.connections = connections;
-        this.running = running;
         var threads = connections.settings().readers();
         this.answers = new ThreadPoolExecutor(
                 threads,
@@ -125,7 +123,7 @@ final class StandbyBarrier {
     private void commit(Session session) throws SQLException {
         try (var commit = session.connection.prepareStatement(COMMIT)) {
             var known = confirmed;
-            commit.setObject(1, running.unrelated());
+            commit.setObject(1, connections.runningOn(session).unrelated());
             commit.setString(2, known.server == session.server ? known.mark : "");
             try (var row = commit.executeQuery()) {
                 PostgresConnections.requireReplicated(commit.getWarnings());

@@ -26,9 +26,9 @@ final class Stores {
     }
 
     /** Starts a separate server for tests that harm it. Skips the test if PostgreSQL is not available. */
-    static PostgresServer startNew(String... options) {
+    static PostgresServer startNew() {
         requireInstalled();
-        return PostgresServer.startNew(options);
+        return PostgresServer.startNew();
     }
 
     private static void requireInstalled() {
