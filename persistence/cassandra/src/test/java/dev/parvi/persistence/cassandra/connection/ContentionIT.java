@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.servererrors.QueryExecutionException;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.OneNode;
+import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,9 @@ final class ContentionIT {
 
     @Test
     void a_conditional_write_that_times_out_does_not_end_the_other_requests_of_its_connection(@TempDir Path folder) {
-        try (var servers = CassandraServers.start(1, folder, progress -> {})) {
+        // A fast machine would stay within the default of one second.
+        var options = CassandraOptions.standard().with("cas_contention_timeout", "20ms");
+        try (var servers = CassandraServers.start(1, folder, options, progress -> {})) {
             var contact = servers.contactPoint();
             var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/busy";
             try (var connection =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.servererrors.OverloadedException;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
@@ -46,7 +47,11 @@ final class TenantIT {
                 assertThat(store.risks().toString())
                         .contains("items_per_collection", "maximum_timestamp", "paxos_variant");
 
-                administer("ALTER ROLE shop WITH PASSWORD = 'second'");
+                // The server refuses a new password within five seconds of the last one.
+                await().atMost(WAIT_MAX)
+                        .pollInterval(Duration.ofSeconds(1))
+                        .ignoreException(OverloadedException.class)
+                        .untilAsserted(() -> administer("ALTER ROLE shop WITH PASSWORD = 'second'"));
                 servers.nodes().get(0).restart();
                 await().atMost(WAIT_MAX)
                         .until(() -> BackgroundTask.failing().toString().contains("refuses the login"));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -46,6 +47,10 @@ final class ManyChangesIT {
     private static final int ROUND = 1_000;
     private static final int MEASURED = 10;
     private static final int QUEUED = 100;
+
+    /** The table is flushed by the clock. A fast machine would put all tombstones into one file, which no compaction takes alone. */
+    private static final Duration ROUND_MIN = Duration.ofMillis(400);
+
     private static final String HOT = "item/hot";
 
     private final String url = OneNode.emptyUrl(getClass());
@@ -122,7 +127,11 @@ final class ManyChangesIT {
         var changeMillis = new double[PARTS];
         var pageMillis = new double[PARTS];
         for (var part = 0; part < PARTS; part++) {
-            IntStream.range(part * ROUNDS_EACH, (part + 1) * ROUNDS_EACH).forEach(round);
+            for (var n = part * ROUNDS_EACH; n < (part + 1) * ROUNDS_EACH; n++) {
+                var end = System.nanoTime() + ROUND_MIN.toNanos();
+                round.accept(n);
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
             changeMillis[part] = takeMedianMillis(changeNanos);
             pageMillis[part] = takeMedianMillis(pageNanos);
             System.out.printf(
