@@ -88,7 +88,7 @@ final class RunningTransactions {
             nextLookAt = System.nanoTime() + LOOKS_APART_NANOS;
         }
         var verdict = verdicts.get(id);
-        // One that has ended meanwhile holds up nothing either.
+        // If the look has not found the transaction, it has ended, and no longer holds up the feed.
         return verdict == null ? looks : verdict.isUnrelated;
     }
 
