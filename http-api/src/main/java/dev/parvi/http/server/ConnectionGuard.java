@@ -100,7 +100,6 @@ final class ConnectionGuard extends GraphStage<BidiShape<ByteString, ByteString,
             public void onPush() {
                 var bytes = grab(answers);
                 sendingBytes = bytes.length();
-                connection.sends(sendingBytes);
                 push(toClient, bytes);
             }
 

@@ -141,6 +141,7 @@ final class Http2Layer {
 
         /** Pekko would keep the connection open after the {@code GOAWAY} for an error. */
         SslTlsOutbound send(ByteString bytes) {
+            connection.rendered(bytes.length());
             var frames = streams.send(bytes);
             if (streams.hasGoneAway()) goAway();
             return new SendBytes(frames);

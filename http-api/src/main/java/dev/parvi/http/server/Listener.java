@@ -52,7 +52,7 @@ public final class Listener {
     private final ConnectionSettings settings;
     private final BiFunction<HttpRequest, Client, Future<HttpResponse>> handler;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> http;
-    private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport;
+    private final TlsSettings tls;
     private final @Nullable Http2Layer http2;
     private final Materializer materializer;
     private final Counters counters = new Counters();
@@ -77,7 +77,7 @@ public final class Listener {
         this.http = Http.apply(system)
                 .serverLayer(http, Option.empty(), system.log(), tls.folder().isPresent())
                 .asJava();
-        this.transport = transport(tls, isHttp2);
+        this.tls = tls;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.sweeper = new BusyTimer(
                 sweep -> system.scheduler().scheduleOnce(SWEEP, sweep, system.dispatcher()),
@@ -153,7 +153,7 @@ public final class Listener {
         var counted = BidiFlow.<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound>fromFunctions(
                 out -> {
                     if (out instanceof SendBytes part)
-                        connection.unread().add(part.bytes().length());
+                        connection.rendered(part.bytes().length());
                     return out;
                 },
                 in -> {
@@ -161,7 +161,7 @@ public final class Listener {
                     return in;
                 });
         try {
-            var network = transport.atop(guard).join(Flow.fromGraph(socket));
+            var network = transport(connection).atop(guard).join(Flow.fromGraph(socket));
             var graph = http2 != null
                     ? http2.serve(connection).join(network)
                     : answers(connection).join(http.atop(counted).join(network));
@@ -195,16 +195,15 @@ public final class Listener {
     }
 
     @SuppressWarnings("unchecked")
-    private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport(
-            TlsSettings tls, boolean isHttp2) {
+    private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport(Connection connection) {
         Object transport = tls.folder()
                 .map(folder -> (Object) TLS.create(
                         () -> {
                             var engine = folder.serverEngine(tls.clientCertificates());
-                            if (isHttp2)
+                            if (http2 != null)
                                 engine.setHandshakeApplicationProtocolSelector(
                                         (same, offered) -> offered.contains("h2") ? "h2" : null);
-                            return engine;
+                            return new CountingEngine(engine, connection::encrypted);
                         },
                         TLSClosing.eagerClose()))
                 // The server layer expects TLS messages, so plain data is wrapped.

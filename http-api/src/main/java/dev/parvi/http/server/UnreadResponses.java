@@ -6,12 +6,12 @@ import java.util.function.IntConsumer;
 
 /**
  * The responses of one connection that are in memory, between the HTTP layer and the socket. TLS lies in between: it takes several responses at
- * once on another thread, keeps each until its last part is encrypted, and adds a few bytes to each part. Thread-safe.
+ * once on another thread, and keeps each until its last part is encrypted. Thread-safe.
  */
 final class UnreadResponses {
     private final IntConsumer onChange;
     private final Queue<Integer> sizes = new ArrayDeque<>();
-    /** The part of the oldest response that the socket has taken. */
+    /** The part of the oldest response that the socket has taken, less what TLS has added so far. */
     private long sentBytes;
 
     private boolean hasEnded;
@@ -49,7 +49,7 @@ final class UnreadResponses {
         synchronized (this) {
             sentBytes += size;
             while (!sizes.isEmpty() && sizes.element() + released <= sentBytes) released += sizes.remove();
-            sentBytes = sizes.isEmpty() ? 0 : sentBytes - released;
+            sentBytes -= released;
             if (released == 0) return;
             sinceNanos = System.nanoTime();
             bytes -= released;

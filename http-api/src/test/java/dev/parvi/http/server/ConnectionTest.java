@@ -6,27 +6,51 @@ import dev.parvi.http.admission.Reason;
 import dev.parvi.http.server.Connection.TimeLimits;
 import java.net.InetAddress;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ConnectionTest {
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final TimeLimits WHEN_LEAVING = new TimeLimits(LONG, Duration.ZERO, LONG);
+    private static final Duration LINGER = Duration.ofSeconds(10);
+    private static final TimeLimits WHEN_LEAVING = new TimeLimits(LONG, Duration.ZERO, LINGER);
+
+    private final Connection connection = new Connection(
+            InetAddress.getLoopbackAddress(),
+            new ConnectionSettings(1, 0, 1, LONG, LONG, LONG, 1, 1_000_000),
+            bytes -> {},
+            System.nanoTime());
 
     @Test
     void a_connection_is_not_idle_before_the_last_part_of_an_encrypted_response_is_sent() {
-        var settings = new ConnectionSettings(1, 0, 1, LONG, LONG, LONG, 1, 1_000_000);
-        var connection = new Connection(InetAddress.getLoopbackAddress(), settings, bytes -> {}, System.nanoTime());
         connection.requested(true);
         connection.answered(false);
-        connection.unread().add(16_400);
+        assertThat(overdueAfter(Duration.ZERO)).isNull();
+
+        connection.rendered(16_400);
         // With the bytes that TLS adds, the first part is longer than the response.
-        connection.sends(16_422);
-        connection.unread().onSent(16_422);
+        connection.encrypted(38);
+        connection.hasSent(16_422);
+        assertThat(overdueAfter(Duration.ZERO)).isNull();
+        assertThat(connection.unread().bytes()).isEqualTo(16_400);
 
-        connection.sends(54);
-        assertThat(connection.overdue(System.nanoTime() + 1, WHEN_LEAVING)).isNull();
+        connection.encrypted(38);
+        connection.hasSent(54);
+        assertThat(overdueAfter(Duration.ZERO)).isEqualTo(Reason.IDLE);
+    }
 
-        connection.unread().onSent(54);
-        assertThat(connection.overdue(System.nanoTime() + 1, WHEN_LEAVING)).isEqualTo(Reason.IDLE);
+    @Test
+    void a_multiplexed_connection_is_not_idle_before_its_last_frame_is_sent() {
+        connection.multiplex();
+        connection.rendered(100);
+        connection.setBusy(false);
+        assertThat(overdueAfter(LINGER)).isNull();
+
+        connection.hasSent(100);
+        assertThat(overdueAfter(Duration.ZERO)).isNull();
+        assertThat(overdueAfter(LINGER)).isEqualTo(Reason.IDLE);
+    }
+
+    private @Nullable Reason overdueAfter(Duration time) {
+        return connection.overdue(System.nanoTime() + time.toNanos() + 1, WHEN_LEAVING);
     }
 }

@@ -48,14 +48,16 @@ final class TestListener implements AutoCloseable {
     }
 
     TestListener(ConnectionSettings settings, TlsSettings tls) {
+        this(settings, tls, false);
+    }
+
+    TestListener(ConnectionSettings settings, TlsSettings tls, boolean isHttp2) {
+        var address = new InetSocketAddress("127.0.0.1", 0);
+        var http = (ServerSettings) ServerSettings.apply(system);
         try {
-            listener = Listener.bind(
-                    system,
-                    new InetSocketAddress("127.0.0.1", 0),
-                    (ServerSettings) ServerSettings.apply(system),
-                    tls,
-                    settings,
-                    this::answer);
+            listener = isHttp2
+                    ? Listener.bindHttp2(system, address, http, tls, settings, this::answer)
+                    : Listener.bind(system, address, http, tls, settings, this::answer);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -95,7 +97,12 @@ final class TestListener implements AutoCloseable {
 
     /** Responds to all waiting requests. */
     void answerAll() {
-        waiting.forEach(answer -> answer.trySuccess((HttpResponse) HttpResponse.create()));
+        answerAll(0);
+    }
+
+    void answerAll(int bytes) {
+        var response = (HttpResponse) HttpResponse.create().withEntity(new byte[bytes]);
+        waiting.forEach(answer -> answer.trySuccess(response));
     }
 
     int waiting() {
