@@ -35,6 +35,6 @@ public enum Reason {
 
     /** Whether the connection is closed regularly rather than with an error. */
     public boolean isOrderly() {
-        return this == SLOW_HEAD || this == IDLE || this == SHED;
+        return this == SLOW_HEAD || this == LINGERED || this == IDLE || this == SHED;
     }
 }

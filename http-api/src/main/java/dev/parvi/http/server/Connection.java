@@ -5,7 +5,6 @@ import dev.parvi.http.admission.Reason;
 import dev.parvi.http.admission.Source;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +50,6 @@ final class Connection implements Client {
     private volatile boolean isMultiplexed;
     private final UnreadResponses unread;
     private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
-    /** The bytes between the HTTP layer and the socket. */
-    private final AtomicLong unsentBytes = new AtomicLong();
-
     private int open;
     private boolean isRendering;
 
@@ -110,6 +106,10 @@ final class Connection implements Client {
         isMultiplexed = true;
     }
 
+    boolean isMultiplexed() {
+        return isMultiplexed;
+    }
+
     /** Says whether a stream is open, and renews the time. */
     void setBusy(boolean isBusy) {
         if (phase != Phase.LINGER) enterPhase(isBusy ? Phase.NODE : Phase.IDLE);
@@ -135,10 +135,8 @@ final class Connection implements Client {
         if (goesOn) enterPhase(Phase.STREAM);
     }
 
-    /** The HTTP layer emits these bytes. They are counted before the connection becomes idle, because it may then be closed at once. */
+    /** HTTP/1.1 emits these bytes. They are counted before the connection becomes idle, because it may then be closed at once. */
     void rendered(int bytes) {
-        unsentBytes.addAndGet(bytes);
-        if (isMultiplexed) return;
         unread.add(bytes);
         if (isRendering && open == 0) enterPhase(Phase.IDLE);
         isRendering = false;
@@ -150,7 +148,6 @@ final class Connection implements Client {
     }
 
     void hasSent(int bytes) {
-        unsentBytes.addAndGet(-bytes);
         if (!isMultiplexed) unread.onSent(bytes);
     }
 
@@ -182,21 +179,14 @@ final class Connection implements Client {
         var sinceWrite = unread.nanos(nowNanos);
         if (isWriting) return sinceWrite > answerNanos(current) ? Reason.SLOW_ANSWER : null;
         var silent = Math.min(waited, sinceWrite);
+        // After pipelined requests, Pekko HTTP misses the end of the input.
+        var idle = hasReceivedAll && limits.linger().compareTo(limits.idle()) < 0 ? limits.linger() : limits.idle();
         return switch (current) {
             case HEAD -> silent > limits.head().toNanos() ? Reason.SLOW_HEAD : null;
-            case IDLE -> silent > idleLimit(limits).toNanos() ? Reason.IDLE : null;
+            case IDLE -> silent > idle.toNanos() ? Reason.IDLE : null;
             case LINGER -> waited > limits.linger().toNanos() ? Reason.LINGERED : null;
             case BODY, NODE, STREAM -> silent > settings.idleTimeout().toNanos() ? Reason.IDLE : null;
         };
-    }
-
-    private Duration idleLimit(TimeLimits limits) {
-        if (unsentBytes.get() > 0) return settings.idleTimeout();
-        // HTTP/2 clients send frames while they read. A closed socket would answer with a reset, and drop the rest of
-        // the response.
-        if (isMultiplexed && limits.idle().isZero()) return limits.linger();
-        // After pipelined requests, Pekko HTTP misses the end of the input.
-        return hasReceivedAll && limits.linger().compareTo(limits.idle()) < 0 ? limits.linger() : limits.idle();
     }
 
     /** The reader of a stream may pause and then continue. */

@@ -104,16 +104,17 @@ final class Connections {
 
     /** Closes connections that exceed a time limit. */
     void sweep(long nowNanos) {
-        var limits = leaving
-                ? new TimeLimits(HEAD_WHEN_LEAVING, Duration.ZERO, LINGER_WHEN_LEAVING)
-                : new TimeLimits(settings.headTimeout(), settings.idleTimeout(), LINGER);
+        var head = leaving ? HEAD_WHEN_LEAVING : settings.headTimeout();
+        var usual = new TimeLimits(head, settings.idleTimeout(), LINGER);
+        var limits = leaving ? new TimeLimits(head, Duration.ZERO, LINGER_WHEN_LEAVING) : usual;
         for (var connection : all) {
-            var reason = connection.overdue(nowNanos, limits);
+            // HTTP/2 clients close after a GOAWAY. They send frames while they read, which would reset a closed socket.
+            var reason = connection.overdue(nowNanos, connection.isMultiplexed() ? usual : limits);
             if (reason != null) cut(connection, reason);
         }
     }
 
-    /** Closes idle connections from now on. Completes when all connections are closed. */
+    /** Closes idle connections of HTTP/1.1 from now on. Completes when all connections are closed. */
     CompletableFuture<Void> endIdle(long nowNanos) {
         leaving = true;
         sweep(nowNanos);

@@ -56,6 +56,7 @@ final class Http2Layer {
     private final HttpHeaderParser headerParser;
     private final BiFunction<HttpRequest, Client, Future<HttpResponse>> handler;
     private final Set<Served> all = ConcurrentHashMap.newKeySet();
+    private volatile boolean isLeaving;
 
     Http2Layer(ActorSystem system, ServerSettings base, BiFunction<HttpRequest, Client, Future<HttpResponse>> handler) {
         this.system = system;
@@ -79,6 +80,7 @@ final class Http2Layer {
                 .watchTermination((terminator, done) -> {
                     served.terminator.complete(terminator);
                     all.add(served);
+                    if (isLeaving) served.goAway();
                     done.whenCompleteAsync((end, failure) -> all.remove(served), Runnable::run);
                     return NotUsed.getInstance();
                 });
@@ -116,6 +118,7 @@ final class Http2Layer {
 
     /** Tells all clients to send their next calls elsewhere. */
     void goAway() {
+        isLeaving = true;
         all.forEach(Served::goAway);
     }
 
@@ -141,7 +144,6 @@ final class Http2Layer {
 
         /** Pekko would keep the connection open after the {@code GOAWAY} for an error. */
         SslTlsOutbound send(ByteString bytes) {
-            connection.rendered(bytes.length());
             var frames = streams.send(bytes);
             if (streams.hasGoneAway()) goAway();
             return new SendBytes(frames);

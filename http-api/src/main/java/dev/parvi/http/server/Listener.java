@@ -18,9 +18,9 @@ import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.IgnoreCancel$;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
@@ -132,7 +132,7 @@ public final class Listener {
     }
 
     /**
-     * Closes idle connections at once, others after their response, and all remaining ones after {@code limit}. Completes when all
+     * Follows {@link #unbind}. Closes idle connections at once, others after their response, and all remaining ones after {@code limit}. Completes when all
      * connections are closed.
      */
     public CompletableFuture<Void> terminate(Duration limit) {
@@ -205,7 +205,8 @@ public final class Listener {
                                         (same, offered) -> offered.contains("h2") ? "h2" : null);
                             return new CountingEngine(engine, connection::encrypted);
                         },
-                        TLSClosing.eagerClose()))
+                        // Otherwise, TLS would drop the rest of a response when the HTTP layer stops reading.
+                        IgnoreCancel$.MODULE$))
                 // The server layer expects TLS messages, so plain data is wrapped.
                 .orElseGet(() -> TLSPlacebo.apply().asJava());
         return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>) transport;

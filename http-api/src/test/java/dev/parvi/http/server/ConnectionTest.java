@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionTest {
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final Duration LINGER = Duration.ofSeconds(10);
-    private static final TimeLimits WHEN_LEAVING = new TimeLimits(LONG, Duration.ZERO, LINGER);
+    private static final TimeLimits WHEN_LEAVING = new TimeLimits(LONG, Duration.ZERO, LONG);
 
     private final Connection connection = new Connection(
             InetAddress.getLoopbackAddress(),
@@ -24,33 +23,21 @@ class ConnectionTest {
     void a_connection_is_not_idle_before_the_last_part_of_an_encrypted_response_is_sent() {
         connection.requested(true);
         connection.answered(false);
-        assertThat(overdueAfter(Duration.ZERO)).isNull();
+        assertThat(overdue()).isNull();
 
         connection.rendered(16_400);
         // With the bytes that TLS adds, the first part is longer than the response.
         connection.encrypted(38);
         connection.hasSent(16_422);
-        assertThat(overdueAfter(Duration.ZERO)).isNull();
+        assertThat(overdue()).isNull();
         assertThat(connection.unread().bytes()).isEqualTo(16_400);
 
         connection.encrypted(38);
         connection.hasSent(54);
-        assertThat(overdueAfter(Duration.ZERO)).isEqualTo(Reason.IDLE);
+        assertThat(overdue()).isEqualTo(Reason.IDLE);
     }
 
-    @Test
-    void a_multiplexed_connection_is_not_idle_before_its_last_frame_is_sent() {
-        connection.multiplex();
-        connection.rendered(100);
-        connection.setBusy(false);
-        assertThat(overdueAfter(LINGER)).isNull();
-
-        connection.hasSent(100);
-        assertThat(overdueAfter(Duration.ZERO)).isNull();
-        assertThat(overdueAfter(LINGER)).isEqualTo(Reason.IDLE);
-    }
-
-    private @Nullable Reason overdueAfter(Duration time) {
-        return connection.overdue(System.nanoTime() + time.toNanos() + 1, WHEN_LEAVING);
+    private @Nullable Reason overdue() {
+        return connection.overdue(System.nanoTime() + 1, WHEN_LEAVING);
     }
 }
