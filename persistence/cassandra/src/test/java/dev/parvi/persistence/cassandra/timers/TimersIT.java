@@ -69,6 +69,10 @@ final class TimersIT {
             for (var first = 0; first < removed.size(); first += 100)
                 get(store.timers().remove(OWNER, get(store.timers().due(OWNER, now, 100))));
             assertThat(get(store.timers().due(OWNER, now, 100))).isEmpty();
+        }
+        // Reading the due timers has started a cleaning in that store, which would delete the outdated row.
+        try (var store = OneNode.open(url)) {
+            assertThat(get(store.recover(OWNER))).isEqualTo(1);
             set(store, 1, List.of(timer("next", now + DAY / 2)));
             set(store, 2, List.of(next));
 
