@@ -70,7 +70,7 @@ final class ConnectionGuard extends GraphStage<BidiShape<ByteString, ByteString,
             onEnd.run();
         }
 
-        /** A socket with unsent data is reset, because it would keep that data for as long as the client likes. */
+        /** A socket that has not taken all data is reset, because closing it would wait for as long as the client likes. */
         private void cut(Reason reason) {
             if (reason.isOrderly() && sendingBytes == 0) completeStage();
             else failStage(new TimeoutException("the connection was cut: " + reason.word()));

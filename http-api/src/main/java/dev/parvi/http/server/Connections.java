@@ -106,15 +106,16 @@ final class Connections {
     void sweep(long nowNanos) {
         var head = leaving ? HEAD_WHEN_LEAVING : settings.headTimeout();
         var usual = new TimeLimits(head, settings.idleTimeout(), LINGER);
-        var limits = leaving ? new TimeLimits(head, Duration.ZERO, LINGER_WHEN_LEAVING) : usual;
+        var http1 = leaving ? new TimeLimits(head, Duration.ZERO, LINGER_WHEN_LEAVING) : usual;
+        // HTTP/2 clients close after a GOAWAY. They send frames while they read, which would reset a closed socket.
+        var http2 = leaving ? new TimeLimits(head, LINGER, LINGER) : usual;
         for (var connection : all) {
-            // HTTP/2 clients close after a GOAWAY. They send frames while they read, which would reset a closed socket.
-            var reason = connection.overdue(nowNanos, connection.isMultiplexed() ? usual : limits);
+            var reason = connection.overdue(nowNanos, connection.isMultiplexed() ? http2 : http1);
             if (reason != null) cut(connection, reason);
         }
     }
 
-    /** Closes idle connections of HTTP/1.1 from now on. Completes when all connections are closed. */
+    /** Closes idle connections from now on. Completes when all connections are closed. */
     CompletableFuture<Void> endIdle(long nowNanos) {
         leaving = true;
         sweep(nowNanos);

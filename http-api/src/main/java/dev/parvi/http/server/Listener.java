@@ -132,8 +132,8 @@ public final class Listener {
     }
 
     /**
-     * Follows {@link #unbind}. Closes idle connections at once, others after their response, and all remaining ones after {@code limit}. Completes when all
-     * connections are closed.
+     * Follows {@link #unbind}. Closes each connection after its last response, and all remaining ones after {@code limit}. A client of HTTP/2
+     * has five seconds to read that response. Completes when all connections are closed.
      */
     public CompletableFuture<Void> terminate(Duration limit) {
         var gone = connections.endIdle(System.nanoTime());

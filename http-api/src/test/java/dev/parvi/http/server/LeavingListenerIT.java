@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,23 @@ class LeavingListenerIT {
             assertThat(call.readBody()).isEqualTo(100_000);
             gone.get(90, TimeUnit.SECONDS);
             assertThat(node.cuts(Reason.STOPPING)).isZero();
+        }
+    }
+
+    @Test
+    void an_http2_client_that_never_closes_does_not_use_up_the_time_limit() throws Exception {
+        var tls = tls();
+        try (var node = new TestListener(SETTINGS, tls, true);
+                var call = new WaitingCall(node, tls, true, "")) {
+            await().until(() -> node.waiting() == 1);
+            node.listener.unbind().get(60, TimeUnit.SECONDS);
+            var gone = node.listener.terminate(PATIENT);
+
+            node.answerAll(10);
+
+            gone.get(90, TimeUnit.SECONDS);
+            assertThat(node.cuts(Reason.STOPPING)).isZero();
+            assertThat(call.readBody()).isEqualTo(10);
         }
     }
 
