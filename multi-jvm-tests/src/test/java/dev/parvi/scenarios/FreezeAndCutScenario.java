@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -33,11 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 class FreezeAndCutScenario {
     private static final int CLIENTS = Integer.getInteger("parvi.scenario.clients", 6);
     private static final int ENTITIES = Integer.getInteger("parvi.scenario.entities", 60);
-    /**
-     * How long the resumed node considers itself a member. The others do not wait for it, because its host accepts no
-     * connections from them. The time is long, because the node must answer a few requests within it.
-     */
-    private static final String STABLE_AFTER = "parvi.node.failure.stable-after=10s";
+    /** How long the resumed node waits for the others. The time is long, because the node must answer a few requests within it. */
+    private static final int STABLE_SECONDS = 10;
+
+    private static final String STABLE_AFTER = "parvi.node.failure.stable-after=" + STABLE_SECONDS + "s";
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(180);
     /** How long clients write before the fault and after the thaw. Increase it for more commands. */
@@ -181,8 +182,10 @@ class FreezeAndCutScenario {
         var late = driver.burst(stale, 4 * ENTITIES);
         cluster.apply(Fault.thaw("A"));
         if (store.startsWith(CONTROL)) {
-            // Without the roster, it never learns of its removal, and would soon remove the others.
-            await().atMost(LEAVES_WITHIN).until(() -> early.isDone() && late.isDone());
+            // Without the roster, it never learns of its removal, and would remove the others after its wait.
+            CompletableFuture.allOf(early, late)
+                    .completeOnTimeout(null, STABLE_SECONDS, TimeUnit.SECONDS)
+                    .join();
             cluster.apply(Fault.kill("A"));
         }
         await().atMost(LEAVES_WITHIN).until(() -> !stale.isAlive());
