@@ -11,9 +11,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
@@ -24,8 +27,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Timeout(60)
+@Isolated("It lists the sockets of the JVM.")
 class SocketServerIT {
     private static final int LENGTH = 20_000_000;
 
@@ -116,19 +121,38 @@ class SocketServerIT {
     @Test
     void closed_connections_release_their_file_descriptors() throws Exception {
         var server = start(Flow.create());
-        connect(server).close();
-        var before = openFiles();
+        echoOnce(server);
+        var before = openSockets();
 
         for (var n = 0; n < 100; n++) connect(server).close();
+        // The server accepts in order, so it has seen the others when it answers.
+        echoOnce(server);
 
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(openFiles()).isLessThan(before + 10));
+                .untilAsserted(() -> assertThat(openSockets()).isSubsetOf(before));
     }
 
-    private static long openFiles() throws IOException {
-        try (var files = Files.list(Path.of("/proc/self/fd"))) {
-            return files.count();
+    private static void echoOnce(SocketServer server) throws IOException {
+        try (var client = connect(server)) {
+            client.getOutputStream().write(7);
+            assertThat(client.getInputStream().read()).isEqualTo(7);
         }
+    }
+
+    /** Returns names such as {@code socket:[4711]}, which a new socket does not reuse, unlike the number of a descriptor. */
+    private static Set<String> openSockets() throws IOException {
+        var sockets = new HashSet<String>();
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (var descriptor : descriptors) {
+                try {
+                    var name = Files.readSymbolicLink(descriptor).toString();
+                    if (name.startsWith("socket:")) sockets.add(name);
+                } catch (NoSuchFileException closed) {
+                    // It was closed after it had been listed.
+                }
+            }
+        }
+        return sockets;
     }
 }
