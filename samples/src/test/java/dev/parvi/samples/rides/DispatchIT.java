@@ -26,8 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Kills nodes while rides are dispatched and charged, with a payment service that fails, hangs and declines. */
+@Isolated("Drivers must accept their offers within 20 seconds, which fails beside other clusters.")
 final class DispatchIT {
     private static final List<String> RIDERS = List.of("eve", "slow", "flaky", "unlucky", "broke");
     private static final List<String> PAYING = RIDERS.subList(0, 3);

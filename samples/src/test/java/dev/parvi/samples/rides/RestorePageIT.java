@@ -20,9 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the commands of docs/restore.md in their order, with a payment provider and an SQL read model. */
 @Tag("features")
+@Isolated("Drivers must accept their offers within 20 seconds, which fails beside other clusters.")
 final class RestorePageIT {
     private static final Pattern BLOCK =
             Pattern.compile("^# \\d+\\. [^\n]*\n(.*?)^(?:$|```)", Pattern.DOTALL | Pattern.MULTILINE);
