@@ -17,6 +17,7 @@
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-samples</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-drill</artifactId></dependency>
     <!-- The versions that DBOS needs. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.23</version></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
@@ -25,7 +26,6 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-pg-client</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-cassandra_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -1,5 +1,6 @@
 package dev.parvi.evidence;
 
+import dev.parvi.testkit.harness.Waits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -101,11 +102,11 @@ public final class FailureSurvey implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws Exception {
         var page = new SurveyPage(spec.commandLine().getOut(), typed());
         page.begin();
         var isGood = !parts.contains(Part.SAFETY) || printSafety(page);
-        if (parts.contains(Part.WAITS)) printWaits(page);
+        if (parts.contains(Part.WAITS)) isGood &= printWaits(page);
         return isGood ? 0 : 1;
     }
 
@@ -129,7 +130,7 @@ public final class FailureSurvey implements Callable<Integer> {
         return isGood;
     }
 
-    private void printWaits(SurveyPage page) throws IOException {
+    private boolean printWaits(SurveyPage page) throws Exception {
         var err = spec.commandLine().getErr();
         skipped().forEach(err::println);
         var folder = Files.createTempDirectory("parvi-evidence");
@@ -147,10 +148,14 @@ public final class FailureSurvey implements Callable<Integer> {
                 rolling.add(measuredCluster.roll());
                 print(err, "rolling restart", rolling.get(roll));
             }
+            var verdict = measuredCluster.judge();
+            err.println(verdict);
+            verdict.sentences().forEach(err::println);
+            page.waits(failures, rolling, skipped());
+            return verdict.holds();
         } finally {
             delete(folder);
         }
-        page.waits(failures, rolling, skipped());
     }
 
     private List<Failure> possible() {

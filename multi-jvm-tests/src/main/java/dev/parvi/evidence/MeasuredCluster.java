@@ -1,17 +1,26 @@
 package dev.parvi.evidence;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.NodeChoice;
+import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.Sender;
+import dev.parvi.testkit.harness.Waits;
+import dev.parvi.testkit.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A cluster of three nodes that fail one after the other. Each failure begins only after the cluster has recovered from the previous one.
+ * A {@link Run} on three nodes that fail one after the other. Each failure begins only after the cluster has recovered from the previous one.
  */
 final class MeasuredCluster implements AutoCloseable {
     private static final List<String> NAMES = List.of("A", "B", "C");
@@ -23,10 +32,20 @@ final class MeasuredCluster implements AutoCloseable {
     private static final Duration CALM = Duration.ofSeconds(3);
     private static final Duration SETTLED_MAX = Duration.ofSeconds(180);
 
+    private static final Duration PERIOD = Duration.ofMillis(100);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
     private final TestCluster cluster;
+    private final Run run;
+    private volatile Supplier<List<TestNode>> targets;
+    private int measurements;
 
     private MeasuredCluster(TestCluster cluster) {
         this.cluster = cluster;
+        this.targets = cluster::nodes;
+        var nodes =
+                NodeChoice.blind(() -> targets.get().stream().map(TestNode::url).toList());
+        this.run = new Run(cluster, new Clients(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX)));
     }
 
     static MeasuredCluster start(Path folder, List<String> arguments) {
@@ -44,35 +63,50 @@ final class MeasuredCluster implements AutoCloseable {
      * Causes a failure of one node while clients write through the others. Measures the effects for some time, and then repairs the
      * cluster.
      */
-    Waits measure(Failure failure, Duration observationTime) {
+    Waits measure(Failure failure, Duration observationTime) throws Exception {
         var victim = cluster.byAge().get(failure.victimByAge());
         var others = NAMES.stream()
                 .filter(name -> !name.equals(victim))
                 .map(cluster::node)
                 .toList();
-        try (var load = SteadyLoad.start(KEYS, () -> others)) {
-            spread();
-            var fault = System.nanoTime();
-            failure.of(victim).forEach(cluster::apply);
-            pause(observationTime.minusNanos(System.nanoTime() - fault));
-            return Waits.since(fault, load.answers());
+        try {
+            return measure(() -> others, () -> {
+                var begun = System.nanoTime();
+                failure.of(victim).forEach(cluster::apply);
+                pause(observationTime.minusNanos(System.nanoTime() - begun));
+            });
         } finally {
             replace(victim);
         }
     }
 
     /** Restarts all nodes in turn, while clients write through the nodes that report that they are ready. */
-    Waits roll() {
-        try (var ready = new ReadyNodes(cluster);
-                var load = SteadyLoad.start(KEYS, ready)) {
-            spread();
-            var begin = System.nanoTime();
-            for (var name : cluster.byAge()) {
-                cluster.apply(Fault.terminate(name));
-                replace(name);
-            }
-            return Waits.since(begin, load.answers());
+    Waits roll() throws Exception {
+        try (var ready = new ReadyNodes(cluster)) {
+            return measure(ready, () -> {
+                for (var name : cluster.byAge()) {
+                    cluster.apply(Fault.terminate(name));
+                    replace(name);
+                }
+            });
         }
+    }
+
+    /** A request that is still open after the faults counts with its whole wait. */
+    private Waits measure(Supplier<List<TestNode>> through, Runnable faults) throws Exception {
+        targets = through;
+        var deposits = run.add(new Deposits(run.clients(), "m" + ++measurements + "-", KEYS));
+        deposits.startOneForEach(PERIOD);
+        spread();
+        run.clients().resetWaits();
+        faults.run();
+        run.finish(deposits);
+        return run.clients().waits();
+    }
+
+    /** Checks the deposits of all measurements. */
+    Verdict judge() throws Exception {
+        return run.judge(new Account());
     }
 
     private void replace(String name) {
@@ -129,6 +163,7 @@ final class MeasuredCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        run.close();
         cluster.close();
     }
 }

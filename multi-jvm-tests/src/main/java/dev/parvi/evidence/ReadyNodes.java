@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The nodes that report that they are ready. Polls all nodes, as a load balancer does. */
+/** The nodes that report that they are ready. Polls all nodes, as a load balancer does, and keeps the last ones while none is ready. */
 final class ReadyNodes implements Supplier<List<TestNode>>, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -30,7 +30,8 @@ final class ReadyNodes implements Supplier<List<TestNode>>, AutoCloseable {
     private void poll() {
         try {
             while (!thread.isInterrupted()) {
-                ready = cluster.nodes().stream().filter(ReadyNodes::isReady).toList();
+                var found = cluster.nodes().stream().filter(ReadyNodes::isReady).toList();
+                if (!found.isEmpty()) ready = found;
                 Thread.sleep(INTERVAL.toMillis());
             }
         } catch (InterruptedException over) {

@@ -1,5 +1,6 @@
 package dev.parvi.evidence;
 
+import dev.parvi.testkit.harness.Waits;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -89,7 +90,7 @@ final class SurveyPage {
         out.println();
         out.println("Three nodes on one store; 40 entities, each written to ten times");
         out.println(
-                "a second through the remaining nodes, by clients that do not retry. *Failed* is every answer that");
+                "a second through the remaining nodes, by clients that repeat a failed request. *Failed* is every answer that");
         out.println(
                 "is not a 200. The *worst answer* is the longest that a request waited, the *gap* the longest that one entity went");
         out.println(
@@ -113,7 +114,7 @@ final class SurveyPage {
                 "| %s | %d | %d | %d | %s | %s | %s |%n",
                 title,
                 waits.size(),
-                waits.stream().mapToInt(Waits::requests).sum(),
+                waits.stream().mapToLong(Waits::requests).sum(),
                 waits.stream().mapToLong(Waits::failed).sum(),
                 medianAndWorst(waits, Waits::worst),
                 medianAndWorst(waits, Waits::gap),

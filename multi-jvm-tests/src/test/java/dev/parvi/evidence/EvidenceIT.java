@@ -3,6 +3,7 @@ package dev.parvi.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,22 +23,24 @@ class EvidenceIT {
 
     /** Uses a longer timeout than usual, so that a slow machine causes no error. */
     @Test
-    void clients_of_the_other_nodes_see_no_error_when_one_is_killed() {
+    void clients_of_the_other_nodes_see_no_error_when_one_is_killed() throws Exception {
         var longTimeout = List.of("--set", "parvi.http.request-timeout=25s");
         try (var measuredCluster = MeasuredCluster.of(TestCluster.startInOneJvm(folder, 3, longTimeout))) {
             requireNoError(
                     "kill of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
+            assertThat(measuredCluster.judge().sentences()).isEmpty();
         }
     }
 
     /** Runs alone: the default request timeout is a deadline that nodes can miss if other clusters use the same processors. */
     @ResourceLock(Resources.GLOBAL)
     @Test
-    void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
+    void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() throws Exception {
         try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {
             requireNoError(
                     "kill -9 of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, OBSERVATION_TIME));
             requireNoError("rolling restart", measuredCluster.roll());
+            assertThat(measuredCluster.judge().sentences()).isEmpty();
         }
     }
 

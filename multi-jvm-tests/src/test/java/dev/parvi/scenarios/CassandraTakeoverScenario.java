@@ -3,11 +3,16 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
-import java.io.IOException;
+import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.NodeChoice;
+import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.Sender;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -35,35 +40,32 @@ class CassandraTakeoverScenario {
                 "parvi.node.consumers=off",
                 "pekko.scheduler.tick-duration=40ms"
             })
-    void the_takeover_of_a_frozen_node_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws IOException {
+    void the_takeover_of_a_frozen_node_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws Exception {
         var frozen = cluster.node("A");
-        var survivors = List.of(cluster.node("B"), cluster.node("C"));
-        var history = new History();
-        try (var driver = Driver.start(survivors, 0, ENTITIES, history).withLongTimeout()) {
-            driver.burst(frozen, ENTITIES).join();
+        var survivors = List.of(cluster.node("B").url(), cluster.node("C").url());
+        try (var run = new Run(cluster, new Clients(NodeChoice.balanced(() -> survivors), Sender.withoutSignIn()))) {
+            var deposits = run.add(new Deposits(run.clients(), ENTITIES));
+            deposits.burst(frozen.url(), ENTITIES).join();
 
             cluster.apply(Fault.freeze("A"));
             // These stay in the sockets of A, while their clients repeat them through the other nodes.
-            var repeated = driver.burst(frozen, ENTITIES);
+            var repeated = deposits.burst(frozen.url(), ENTITIES);
             // Returns when the others own all entities and have written to each.
-            driver.burst(survivors.get(0), ENTITIES).join();
+            deposits.burst(survivors.get(0), ENTITIES).join();
             repeated.join();
-            var late = driver.burst(frozen, ENTITIES);
+            var late = deposits.burst(frozen.url(), ENTITIES);
             cluster.apply(Fault.thaw("A"));
             late.join();
             eventually().until(() -> !frozen.isAlive());
             // If A has stored anything, the next append of the new owner meets it.
-            driver.burst(survivors.get(1), ENTITIES).join();
+            deposits.burst(survivors.get(1), ENTITIES).join();
 
             assertThat(frozen.exitCode()).isEqualTo(EXIT_REMOVED);
-            for (var survivor : survivors) {
-                var revisions = driver.revisions(survivor);
-                assertThat(history.violations(revisions)).isEmpty();
-                assertThat(revisions.values())
-                        .as("one event for each burst")
-                        .hasSize(ENTITIES)
-                        .containsOnly(5L);
-            }
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(deposits.revisions(survivors.get(0)).values())
+                    .as("one event for each burst")
+                    .hasSize(ENTITIES)
+                    .containsOnly(5L);
         }
     }
 }

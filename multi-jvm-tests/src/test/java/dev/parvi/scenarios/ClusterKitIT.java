@@ -280,7 +280,7 @@ final class ClusterKitIT {
     private static String deposit(TestCluster cluster, String node, String key) throws IOException {
         var answer = send(cluster, node, key);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return String.valueOf(Driver.revision(answer));
+        return String.valueOf(NodeApi.revision(answer));
     }
 
     private static int statusOf(TestCluster cluster, String node, String key) throws IOException {

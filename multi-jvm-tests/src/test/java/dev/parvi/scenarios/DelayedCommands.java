@@ -56,7 +56,7 @@ final class DelayedCommands {
     List<String> violations(TestNode node) throws IOException {
         var violations = new ArrayList<String>();
         for (var entity = 0; entity < ENTITIES; entity++) {
-            var revision = Driver.revision(TestNode.send("GET", url(node, entity), ""));
+            var revision = NodeApi.revision(TestNode.send("GET", url(node, entity), ""));
             if (revision != 1 + LATER)
                 violations.add("delayed-" + entity + " is at " + revision + " after " + (1 + LATER) + " commands");
         }

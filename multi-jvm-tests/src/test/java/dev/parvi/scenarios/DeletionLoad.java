@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Workload;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * its own key, sometimes repeat an acknowledged command, and delete viewers with even numbers.
  */
 @NullMarked
-final class DeletionLoad extends FeatureLoad {
+final class DeletionLoad extends Workload {
     private static final int WATCHERS = 4;
     private static final int DELETERS = 2;
 
@@ -68,7 +69,7 @@ final class DeletionLoad extends FeatureLoad {
         var began = System.nanoTime();
         var answer = watch(api, viewer, key);
         assertThat(answer.statusCode()).as(answer.body()).isIn(OK, GONE);
-        if (answer.statusCode() == OK) deletions.watched(viewer, key, Driver.revision(answer), began);
+        if (answer.statusCode() == OK) deletions.watched(viewer, key, NodeApi.revision(answer), began);
     }
 
     private void delete() {
@@ -77,7 +78,7 @@ final class DeletionLoad extends FeatureLoad {
         var key = UUID.randomUUID().toString();
         var answer = delete(api, viewer, key);
         assertThat(answer.statusCode()).as(answer.body()).isIn(DELETED, GONE, UNKNOWN);
-        if (answer.statusCode() == DELETED) deletions.deleted(viewer, key, Driver.revision(answer));
+        if (answer.statusCode() == DELETED) deletions.deleted(viewer, key, NodeApi.revision(answer));
     }
 
     static HttpResponse<String> watch(NodeApi api, String viewer, String key) {
@@ -92,7 +93,7 @@ final class DeletionLoad extends FeatureLoad {
     }
 
     @Override
-    Callable<Boolean> nextGoal() {
+    protected Callable<Boolean> nextGoal() {
         var watched = deletions.size() + WATCHED_BETWEEN_FAULTS;
         var deleted = deletions.deleted().size() + DELETED_BETWEEN_FAULTS;
         requireDeleted(deletions.deleted().entrySet().stream()
@@ -103,7 +104,7 @@ final class DeletionLoad extends FeatureLoad {
     }
 
     @Override
-    void check() {
+    protected void check() {
         requireDeleted(deletions.deleted());
     }
 
@@ -121,7 +122,7 @@ final class DeletionLoad extends FeatureLoad {
         requireStatus(witness.answer("/playback/" + viewer), GONE);
         var again = delete(witness, viewer, end.key());
         requireStatus(again, DELETED);
-        assertThat(Driver.revision(again)).isEqualTo(end.revision());
+        assertThat(NodeApi.revision(again)).isEqualTo(end.revision());
         deletions.acknowledgedAmong(viewer).ifPresent(earlier -> requireStatus(watch(witness, viewer, earlier), GONE));
     }
 

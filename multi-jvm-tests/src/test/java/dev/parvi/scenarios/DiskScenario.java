@@ -4,11 +4,13 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Run;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -26,23 +28,21 @@ import org.junit.jupiter.api.io.TempDir;
 final class DiskScenario {
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
-    private static final int ENOUGH = 200;
     private static final String SHORT = "1";
     private static final String LONG_TIMEOUT = "9";
     private static final Set<Integer> RETRYABLE = Set.of(503, 504);
 
-    private final History history = new History();
     private final AtomicInteger keys = new AtomicInteger();
 
     @Test
     @ClusterTest(needs = Needs.DISK)
     @Tag("faults")
-    void a_power_loss_loses_nothing(TestCluster cluster) throws IOException {
-        var driver = loaded(cluster);
-        cluster.apply(Fault.losePower());
-        cluster.apply(Fault.restart("A", "B", "C"));
-        driver.close();
-        judge("power loss", history.violations(driver.revisions(cluster.node("B"))));
+    void a_power_loss_loses_nothing(TestCluster cluster) throws Exception {
+        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            run.apply(Fault.losePower(), Fault.restart("A", "B", "C"));
+
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+        }
     }
 
     /** A node needs its first writes to restart at all, but the kernel keeps them in memory for a while. */
@@ -53,34 +53,36 @@ final class DiskScenario {
         cluster.apply(Fault.losePower());
         cluster.apply(Fault.restart("A"));
         var read = TestNode.send("GET", cluster.node("A").url() + "/account/mine1", "");
-        assertThat(Driver.revision(read)).isEqualTo(1);
+        assertThat(NodeApi.revision(read)).isEqualTo(1);
     }
 
     /** The control: a store that does not sync loses acknowledged commands. */
     @Test
     @Tag("faults")
-    void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws IOException {
+    void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws Exception {
         var store = "unsynced:sqlite:" + TestCluster.dataIn(folder).resolve("parvi.db");
-        try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK))) {
-            var driver = loaded(cluster);
-            cluster.apply(Fault.losePower());
-            var acknowledged = history.size();
-            cluster.apply(Fault.restart("A"));
-            driver.close();
-            var lost = history.violations(driver.revisions(cluster.node("A"))).stream()
-                    .filter(violation -> violation.startsWith("lost") || violation.startsWith("twice"))
-                    .count();
-            System.out.printf(
-                    "power loss without a sync: %d acknowledged until then, %d violations%n", acknowledged, lost);
-            assertThat(lost).isPositive();
+        try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK));
+                var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            run.apply(Fault.losePower(), Fault.restart("A"));
+
+            assertThat(run.judge(new Account()).violationsOf("lost")).isPositive();
         }
     }
 
     @Test
     @ClusterTest(needs = Needs.DISK)
     @Tag("faults")
-    void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws IOException {
-        var driver = loaded(cluster);
+    void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws Exception {
+        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            slowDownAndFill(cluster);
+            failWrites(cluster);
+            run.apply(Fault.mendDisk(), Fault.restart("A", "B", "C"));
+
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+        }
+    }
+
+    private void slowDownAndFill(TestCluster cluster) throws IOException {
         cluster.apply(Fault.slowDisk(Duration.ofMillis(10)));
         assertThat(answers(cluster, LONG_TIMEOUT))
                 .as("a slow disk only delays answers")
@@ -101,28 +103,15 @@ final class DiskScenario {
         await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(answers(cluster, SHORT)).containsOnly(200));
         assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
+    }
 
+    private void failWrites(TestCluster cluster) {
         cluster.apply(Fault.failDisk());
         // A node detects the failure only when it writes.
         await().atMost(WAIT_MAX).untilAsserted(() -> {
             assertThat(answers(cluster, SHORT)).isSubsetOf(RETRYABLE);
             assertThat(cluster.nodes()).allMatch(DiskScenario::hasStopped);
         });
-        cluster.apply(Fault.mendDisk());
-        cluster.apply(Fault.restart("A", "B", "C"));
-        driver.close();
-        judge("slow, full and failing disk", history.violations(driver.revisions(cluster.node("B"))));
-    }
-
-    private Driver loaded(TestCluster cluster) {
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history).withLongTimeout();
-        await().atMost(WAIT_MAX).until(() -> history.size() > ENOUGH);
-        return driver;
-    }
-
-    private void judge(String what, List<String> violations) {
-        System.out.printf("%s: %d acknowledged, %d violations%n", what, history.size(), violations.size());
-        assertThat(violations).isEmpty();
     }
 
     /** Returns the answers of every node to a few commands. */

@@ -2,24 +2,22 @@ package dev.parvi.scenarios;
 
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.scenarios.pockets.Giro;
 import dev.parvi.scenarios.pockets.GiroEntity;
 import dev.parvi.scenarios.pockets.Pockets;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.Run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -29,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Takes one cluster of three processes through pauses, crashes and a rolling update, while several {@linkplain FeatureLoad workloads} use it.
+ * Takes one cluster of three processes through pauses, crashes and a rolling update, while several workloads use it.
  * Each workload must make progress after each fault, and has its own checks. A feature that must survive these faults adds a workload, not a
  * cluster.
  */
@@ -40,19 +38,14 @@ class FaultSeriesScenario {
     /** Too short for a removal. */
     private static final Duration PAUSE = Duration.ofSeconds(4);
 
+    private static final int CLIENTS = 4;
+    private static final int ACCOUNTS = 20;
+
     private static final List<Class<?>> ENTITIES =
             List.of(GiroEntity.class, Pockets.Pocket.class, Pockets.Visit.class, Pockets.Profile.class);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
-
-    private final List<FeatureLoad> running = new ArrayList<>();
-    private final long begunNanos = System.nanoTime();
-
-    @AfterEach
-    void stopClients() {
-        running.forEach(FeatureLoad::close);
-    }
 
     @Tag("nightly")
     @Test
@@ -70,54 +63,52 @@ class FaultSeriesScenario {
             var cluster = site.startNodes(1, arguments);
             cluster.apply(Fault.add("B", "C"));
             assertThat(cluster.byAge()).startsWith("A");
-            var retention = add(new RetentionLoad(cluster, store));
-            var live = add(new LiveLoad(cluster.node("B")));
-            var wires = add(new WireLoad(cluster));
-            var deletions = add(new DeletionLoad(cluster, store));
-            var deposits = add(new DepositLoad(cluster, store));
-            awaitProgress("the start");
+            try (var run = Run.on(cluster)) {
+                var retention = run.add(new RetentionLoad(cluster, store));
+                var live = run.add(new LiveLoad(cluster.node("B")));
+                var wires = run.add(new WireLoad(cluster));
+                var deletions = run.add(new DeletionLoad(cluster, store));
+                var subscribers = run.add(new SubscriberLoad(run.clients(), store, ACCOUNTS));
+                var deposits = run.add(new Deposits(run.clients(), ACCOUNTS)).startClients(CLIENTS);
+                run.awaitProgress();
 
-            pause(site, cluster, "A");
-            apply(cluster, Fault.kill("A"));
-            cluster.set(Map.of(Giro.SECOND_RELEASE, "true"));
-            apply(cluster, Fault.restart("A"));
-            apply(cluster, Fault.kill("C"));
-            // The live values come through B, which is replaced next.
-            finish(live, retention);
+                freeze(site, cluster, "A");
+                Thread.sleep(PAUSE);
+                run.apply(Fault.thaw("A"));
+                run.apply(Fault.kill("A"));
+                cluster.set(Map.of(Giro.SECOND_RELEASE, "true"));
+                run.apply(Fault.restart("A"));
+                run.apply(Fault.kill("C"));
+                // The live values come through B, which is replaced next.
+                run.finish(live, retention);
 
-            var export = folder.resolve("export.parvi").toString();
-            var exportedWires = wires.started();
-            site.execute("export", export);
-            cluster.apply(Fault.restart("C"));
-            apply(cluster, Fault.terminate("B"), Fault.restart("B"));
-            freezeUntilRemoved(site, cluster, deposits);
-            finish(deposits);
+                var export = folder.resolve("export.parvi").toString();
+                var exportedWires = wires.started();
+                site.execute("export", export);
+                run.apply(Fault.restart("C"), Fault.terminate("B"), Fault.restart("B"));
+                freezeUntilRemoved(site, cluster, deposits);
+                run.awaitProgress();
+                run.finish(deposits, subscribers);
 
-            apply(cluster, Fault.kill("B"), Fault.kill("C"), Fault.restart("B"));
-            finish(wires, deletions);
-            cluster.close();
-            deletions.checkStore();
-            requireEndsInCopy(export, exportedWires, arguments);
+                run.apply(Fault.kill("B"), Fault.kill("C"), Fault.restart("B"));
+                assertThat(run.judge(new Account()).sentences()).isEmpty();
+                cluster.close();
+                deletions.checkStore();
+                requireEndsInCopy(export, exportedWires, arguments);
+            }
         }
     }
 
-    private void pause(Site site, TestCluster cluster, String name) throws Exception {
-        freeze(site, cluster, name);
-        Thread.sleep(PAUSE.toMillis());
-        apply(cluster, Fault.thaw(name));
-    }
-
     /** A is now the oldest node again. It resumes with requests in its sockets, for entities to which its successors have written. */
-    private void freezeUntilRemoved(Site site, TestCluster cluster, DepositLoad deposits) throws Exception {
+    private void freezeUntilRemoved(Site site, TestCluster cluster, Deposits deposits) {
         freeze(site, cluster, "A");
         var successor = NodeApi.of(cluster.node("C"));
         eventually().until(() -> successor.management("/status").path("members").size() == 2);
-        deposits.sendToEach(cluster.node("C")).join();
-        var late = deposits.sendToEach(cluster.node("A"));
+        deposits.burst(cluster.node("C").url(), ACCOUNTS).join();
+        var late = deposits.burst(cluster.node("A").url(), ACCOUNTS);
         cluster.apply(Fault.thaw("A"));
         eventually().until(() -> !cluster.node("A").isAlive());
         late.join();
-        awaitProgress("the end of the removed node");
     }
 
     /** A node that is frozen with the lock of an SQLite file is killed. */
@@ -134,39 +125,5 @@ class FaultSeriesScenario {
             secondRelease.add("--set=" + Giro.SECOND_RELEASE + "=true");
             WireLoad.requireEnds(NodeApi.of(copy.startNodesInThisJvm(1, secondRelease)), wires);
         }
-    }
-
-    private <T extends FeatureLoad> T add(T workload) {
-        running.add(workload);
-        return workload;
-    }
-
-    private void apply(TestCluster cluster, Fault... faults) throws Exception {
-        for (var fault : faults) cluster.apply(fault);
-        awaitProgress(List.of(faults).toString());
-    }
-
-    private void awaitProgress(String after) throws Exception {
-        var goals = new LinkedHashMap<FeatureLoad, Callable<Boolean>>();
-        for (var workload : running) goals.put(workload, workload.nextGoal());
-        goals.forEach((workload, goal) -> {
-            workload.await(goal);
-            print(workload, "has made progress after " + after);
-        });
-    }
-
-    private void finish(FeatureLoad... workloads) throws Exception {
-        for (var workload : workloads) workload.stop();
-        assertAll(Stream.of(workloads).map(workload -> () -> {
-            workload.check();
-            print(workload, "has passed");
-        }));
-        for (var workload : workloads) workload.close();
-        running.removeAll(List.of(workloads));
-    }
-
-    private void print(FeatureLoad workload, String what) {
-        var seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
-        System.out.println(seconds + " s: " + workload.getClass().getSimpleName() + " " + what);
     }
 }

@@ -6,19 +6,23 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
@@ -59,10 +63,11 @@ class FreezeAndCutScenario {
     Path data;
 
     private TestCluster cluster;
-    private History history = new History();
+    private Run run;
 
     @AfterEach
     void stop() {
+        if (run != null) run.close();
         if (cluster != null) cluster.close();
     }
 
@@ -72,7 +77,7 @@ class FreezeAndCutScenario {
     }
 
     @Test
-    void on_sqlite_nothing_is_lost() throws IOException {
+    void on_sqlite_nothing_is_lost() throws Exception {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite", file(), List.of()),
                 shown -> shown.refused() > 0 || !shown.violations().isEmpty() || shown.gone() > 0);
@@ -84,7 +89,7 @@ class FreezeAndCutScenario {
 
     @Test
     @Tag("faults")
-    void on_three_cassandra_servers_nothing_is_lost() throws IOException {
+    void on_three_cassandra_servers_nothing_is_lost() throws Exception {
         var contact = ring().contactPoint();
         var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/scenario";
         var evidence = freezeAndCut("Cassandra, three nodes", url, List.of());
@@ -97,7 +102,7 @@ class FreezeAndCutScenario {
     /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
     @Test
     @Tag("faults")
-    void without_fencing_acknowledged_commands_are_lost() throws IOException {
+    void without_fencing_acknowledged_commands_are_lost() throws Exception {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite without fencing", CONTROL + file(), List.of()),
                 shown -> shown.twice() + shown.gone() > 0);
@@ -108,7 +113,7 @@ class FreezeAndCutScenario {
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
     @Test
     @Tag("nightly")
-    void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
+    void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws Exception {
         var evidence = untilShown(
                 tries -> {
                     var stock = new StockJournal(ring(), "stock" + tries);
@@ -122,12 +127,11 @@ class FreezeAndCutScenario {
         assertThat(evidence.gone()).isPositive();
     }
 
-    /** Each attempt begins with empty stores and a new history. */
-    private Evidence untilShown(Trial trial, Predicate<Evidence> isShown) throws IOException {
+    /** Each attempt begins with empty stores. */
+    private Evidence untilShown(Trial trial, Predicate<Evidence> isShown) throws Exception {
         var evidence = trial.run(1);
         for (var tries = 2; tries <= TRIES_MAX && !isShown.test(evidence); tries++) {
             data = Files.createDirectory(data.resolve("again"));
-            history = new History();
             evidence = trial.run(tries);
         }
         return evidence;
@@ -143,7 +147,7 @@ class FreezeAndCutScenario {
         return ring;
     }
 
-    private Evidence freezeAndCut(String what, String store, List<String> settings) throws IOException {
+    private Evidence freezeAndCut(String what, String store, List<String> settings) throws Exception {
         EventStore.migrate(ConfigFactory.parseString("parvi.persistence.store = \"" + store + "\"")
                 .withFallback(ConfigFactory.load()));
         var arguments = new ArrayList<>(List.of("--store", store, "--set", STABLE_AFTER));
@@ -152,9 +156,10 @@ class FreezeAndCutScenario {
         for (var setting : settings) arguments.addAll(List.of("--set", setting));
         cluster = TestCluster.start(data, 3, arguments);
         var stale = cluster.node("A");
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
+        run = Run.on(cluster);
+        var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
         pause(CALM);
-        await().atMost(LEAVES_WITHIN).until(() -> history.size() > ENOUGH);
+        run.awaitProgress();
         var payers = new OutdatedAnswers();
         payers.deposit(cluster.node("B"), 1);
 
@@ -168,18 +173,18 @@ class FreezeAndCutScenario {
         pause(CALM);
         cluster.apply(Fault.partition("A | B C"));
         // Fills the sockets of the frozen node, so that it handles these commands first when it resumes.
-        var early = driver.burst(stale, 2 * ENTITIES);
+        var early = deposits.burst(stale.url(), 2 * ENTITIES);
         // These entities are new to it: it must load what others have written, and become the newer writer.
-        driver.widen(2 * ENTITIES);
+        deposits.widen(2 * ENTITIES);
         // Returns when the others own all entities and have written to each.
-        driver.burst(cluster.node("B"), 2 * ENTITIES).join();
+        deposits.burst(cluster.node("B").url(), 2 * ENTITIES).join();
         delayed.follow(cluster.node("B"));
         payers.deposit(cluster.node("B"), 9);
         pause(CALM);
         payers.read(stale, 10);
         payers.withdraw(stale, 5);
         payers.withdraw(stale, 5);
-        var late = driver.burst(stale, 4 * ENTITIES);
+        var late = deposits.burst(stale.url(), 4 * ENTITIES);
         cluster.apply(Fault.thaw("A"));
         if (store.startsWith(CONTROL)) {
             // Without the roster, it never learns of its removal, and would remove the others after its wait.
@@ -194,34 +199,34 @@ class FreezeAndCutScenario {
         late.join();
         cluster.apply(Fault.heal());
         pause(CALM);
-        driver.close();
-        var violations = history.violations(driver.revisions(cluster.node("B")));
+        run.finish(deposits);
 
         cluster.close();
         try (var fresh = TestNode.start(data, arguments.toArray(String[]::new)).awaitReady()) {
-            violations.addAll(delayed.violations(fresh));
-            violations.addAll(payers.violations());
-            return judge(what, violations, driver.revisions(fresh));
+            var gone = deposits.missingAt(fresh.url());
+            var others = new ArrayList<>(delayed.violations(fresh));
+            others.addAll(payers.violations());
+            return evidence(what, run.judge(new Account()), gone, others);
         }
     }
 
-    private Evidence judge(String what, List<String> violations, Map<String, Long> restarted) throws IOException {
-        var twice = violations.stream()
-                .filter(violation -> violation.startsWith("twice: "))
-                .count();
-        var gone = history.gone(restarted);
+    private Evidence evidence(String what, Verdict verdict, long gone, List<String> others) throws IOException {
+        var violations =
+                Stream.concat(verdict.sentences().stream(), others.stream()).toList();
+        var acknowledged = verdict.counts().acknowledged();
+        var twice = verdict.violationsOf("twice");
         var refused = refusedAtTheStaleOwner();
         System.out.printf(
                 "freeze and cut on %s: %d acknowledged, %d revisions acknowledged twice, %d acknowledged commands gone after a restart,"
                         + " %d refusals of the stale owner, %d violations%s%n",
                 what,
-                history.size(),
+                acknowledged,
                 twice,
                 gone,
                 refused,
-                violations.size(),
+                verdict.violationCount() + others.size(),
                 violations.isEmpty() ? "" : ", such as " + violations.get(0));
-        assertThat(history.size()).as("the load was sufficient").isGreaterThan(ENOUGH);
+        assertThat(acknowledged).as("the load was sufficient").isGreaterThan(ENOUGH);
         return new Evidence(twice, gone, refused, violations);
     }
 
@@ -247,6 +252,6 @@ class FreezeAndCutScenario {
     private record Evidence(long twice, long gone, long refused, List<String> violations) {}
 
     private interface Trial {
-        Evidence run(int tries) throws IOException;
+        Evidence run(int tries) throws Exception;
     }
 }

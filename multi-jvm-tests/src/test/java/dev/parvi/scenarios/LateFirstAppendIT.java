@@ -62,7 +62,7 @@ final class LateFirstAppendIT {
     }
 
     private static long revision(TestNode node) {
-        return Driver.revision(eventually()
+        return NodeApi.revision(eventually()
                 .until(
                         () -> TestNode.send("GET", node.url() + "/transfer/late", ""),
                         answer -> answer.statusCode() == 200));

@@ -31,7 +31,7 @@ class LateRetryScenario {
         try (var node = QuietNodes.start(data).awaitReady()) {
             for (var n : List.of(1, 150, 399)) assertReplayed(node, "k" + n, n + 1);
             assertReplayed(node, generatedKey, 1);
-            assertThat(Driver.revision(TestNode.send("GET", node.url() + "/account/a", "")))
+            assertThat(NodeApi.revision(TestNode.send("GET", node.url() + "/account/a", "")))
                     .isEqualTo(COMMANDS);
         }
     }
@@ -39,7 +39,7 @@ class LateRetryScenario {
     private static void assertReplayed(TestNode node, String key, int revision) throws IOException {
         var answer = deposit(node, key);
         assertThat(answer.headers().firstValue("Idempotency-Replayed")).contains("true");
-        assertThat(Driver.revision(answer)).isEqualTo(revision);
+        assertThat(NodeApi.revision(answer)).isEqualTo(revision);
         assertThat(answer.body()).isEqualTo("{\"balance\":\"" + revision + "\"}");
     }
 

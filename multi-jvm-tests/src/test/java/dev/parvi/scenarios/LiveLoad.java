@@ -9,6 +9,7 @@ import dev.parvi.client.ParviClient;
 import dev.parvi.scenarios.pockets.Amount;
 import dev.parvi.scenarios.pockets.Total;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.harness.Workload;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Compares totals and the last pushed values with a model, after each round of random commands. One stream must outlast the faults of other nodes. */
 @NullMarked
-final class LiveLoad extends FeatureLoad {
+final class LiveLoad extends Workload {
     private static final int COMMANDS_OF_ROUND = 30;
     private static final int PROFILES = 20;
     private static final List<String> NOTES = List.of("a", "b", "c");
@@ -75,13 +76,13 @@ final class LiveLoad extends FeatureLoad {
     }
 
     @Override
-    Callable<Boolean> nextGoal() {
+    protected Callable<Boolean> nextGoal() {
         var begun = roundsBegun.get();
         return () -> roundsPassed > begun;
     }
 
     @Override
-    void check() {
+    protected void check() {
         assertThat(reading).isNotDone();
         assertThat(revisions.values())
                 .isNotEmpty()

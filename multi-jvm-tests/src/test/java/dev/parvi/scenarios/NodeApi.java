@@ -54,6 +54,10 @@ record NodeApi(Supplier<? extends TestNode> nodes) {
                 .ignoreExceptionsInstanceOf(IOException.class);
     }
 
+    static long revision(HttpResponse<?> answer) {
+        return Long.parseLong(answer.headers().firstValue("ETag").orElseThrow().replace("\"", ""));
+    }
+
     TestNode node() {
         return nodes.get();
     }

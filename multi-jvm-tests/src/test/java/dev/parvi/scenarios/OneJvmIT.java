@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.Run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -70,26 +73,21 @@ final class OneJvmIT {
 
     @Test
     @ClusterTest(inOneJvm = true)
-    void a_kill_under_load_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws IOException {
-        var history = new History();
-        var survivors = List.of(cluster.node("B"), cluster.node("C"));
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
-        awaitMore(history);
-        var before = System.nanoTime();
-        cluster.apply(Fault.kill("A"));
-        assertThat(cluster.node("A").isAlive()).isFalse();
-        assertRefused(cluster.node("A").url());
-        awaitMore(history);
-        driver.close();
+    void a_kill_under_load_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws Exception {
+        try (var run = Run.on(cluster)) {
+            var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+            run.awaitProgress();
+            cluster.apply(Fault.kill("A"));
+            assertThat(cluster.node("A").isAlive()).isFalse();
+            assertRefused(cluster.node("A").url());
+            run.awaitProgress();
 
-        for (var survivor : survivors)
-            assertThat(history.violations(driver.revisions(survivor))).isEmpty();
-        System.out.printf(
-                "one JVM, kill of A: %d acknowledged, longest gap of an entity %.1f s%n",
-                history.size(), history.longestGap(before).toMillis() / 1e3);
-        assertThat(cluster.timeLine(10_000)).containsSubsequence("kill A", "is gone", "its entities move");
-        cluster.apply(Fault.restart("A"));
-        assertThat(driver.revisions(cluster.node("A"))).isEqualTo(driver.revisions(survivors.get(0)));
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.timeLine(10_000)).containsSubsequence("kill A", "is gone", "its entities move");
+            cluster.apply(Fault.restart("A"));
+            assertThat(deposits.revisions(cluster.node("A").url()))
+                    .isEqualTo(deposits.revisions(cluster.node("B").url()));
+        }
     }
 
     /** Each change of the coordinator's state waits for all nodes, also for one that has died meanwhile. */
@@ -113,17 +111,13 @@ final class OneJvmIT {
 
     @Test
     @ClusterTest(inOneJvm = true)
-    void a_stopping_node_hands_off_one_shard_at_a_time(TestCluster cluster) throws IOException {
-        var history = new History();
-        var others = List.of(cluster.node("B"), cluster.node("C"));
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
-        awaitMore(history);
-        cluster.apply(Fault.terminate("A"));
-        awaitMore(history);
-        driver.close();
+    void a_stopping_node_hands_off_one_shard_at_a_time(TestCluster cluster) throws Exception {
+        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            run.apply(Fault.terminate("A"));
 
-        for (var other : others)
-            assertThat(history.violations(driver.revisions(other))).isEmpty();
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+        }
+        assertThat(cluster.byAge()).containsExactlyInAnyOrder("B", "C");
         assertThat(cluster.timeLine(10_000))
                 .containsSubsequence("terminate A", "All shards have moved to other nodes")
                 .doesNotContain("have not moved");
@@ -132,15 +126,14 @@ final class OneJvmIT {
     /** The negative control: data that is only in the memory of a node is lost with it, and the same checks must detect that. */
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, settings = "parvi.persistence.store=memory:")
-    void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster) throws IOException {
-        var history = new History();
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
-        awaitMore(history);
-        driver.close();
-        cluster.apply(Fault.kill("A"));
-        cluster.apply(Fault.restart("A"));
-        assertThat(history.violations(driver.revisions(cluster.node("A").awaitReady())))
-                .anyMatch(violation -> violation.startsWith("lost: "));
+    void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster) throws Exception {
+        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            run.awaitOutcomes(WAIT_MAX, () -> {});
+            cluster.apply(Fault.kill("A"));
+            cluster.apply(Fault.restart("A"));
+
+            assertThat(run.judge().sentences()).anyMatch(violation -> violation.startsWith("balance: lost: "));
+        }
     }
 
     @Test
@@ -151,25 +144,24 @@ final class OneJvmIT {
                 "parvi.node.drain.requests=1s",
                 "parvi.node.drain.hand-off=1s"
             })
-    void the_minority_of_a_partition_ends_and_the_jvm_does_not(TestCluster cluster) throws IOException {
-        var history = new History();
-        var majority = List.of(cluster.node("B"), cluster.node("C"));
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
-        awaitMore(history);
-        cluster.apply(Fault.partition("A | B C"));
-        await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
-        assertThat(cluster.node("A").exitCode()).isEqualTo(REMOVED);
-        awaitMore(history);
-        driver.close();
-        assertThat(majority).allMatch(TestNode::isAlive);
-        for (var node : majority)
-            assertThat(history.violations(driver.revisions(node))).isEmpty();
+    void the_minority_of_a_partition_ends_and_the_jvm_does_not(TestCluster cluster) throws Exception {
+        try (var run = Run.on(cluster)) {
+            var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+            run.awaitProgress();
+            cluster.apply(Fault.partition("A | B C"));
+            await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
+            assertThat(cluster.node("A").exitCode()).isEqualTo(REMOVED);
+            run.awaitProgress();
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(List.of(cluster.node("B"), cluster.node("C"))).allMatch(TestNode::isAlive);
 
-        cluster.apply(Fault.heal());
-        cluster.apply(Fault.restart("A"));
-        assertThat(membersSeenBy(cluster, "A")).isEqualTo(3);
-        assertThat(driver.revisions(cluster.node("A"))).isEqualTo(driver.revisions(majority.get(0)));
-        assertThat(cluster.timeLine(10_000)).contains("The cluster continues without this node");
+            cluster.apply(Fault.heal());
+            cluster.apply(Fault.restart("A"));
+            assertThat(membersSeenBy(cluster, "A")).isEqualTo(3);
+            assertThat(deposits.revisions(cluster.node("A").url()))
+                    .isEqualTo(deposits.revisions(cluster.node("B").url()));
+            assertThat(cluster.timeLine(10_000)).contains("The cluster continues without this node");
+        }
     }
 
     /** Retries each command with its key until it is answered. A duplicate or missing effect would change the revisions. */
@@ -260,11 +252,6 @@ final class OneJvmIT {
         return cluster.node("A").log().getParent();
     }
 
-    private static void awaitMore(History history) {
-        var before = history.size();
-        await().atMost(WAIT_MAX).until(() -> history.size() > before + 200);
-    }
-
     private static void assertRefused(String url) {
         assertThatThrownBy(() -> TestNode.send("GET", url + "/ready", "")).isInstanceOf(ConnectException.class);
     }
@@ -303,7 +290,7 @@ final class OneJvmIT {
         var answer = TestNode.send(
                 "POST", cluster.node(node).url() + "/account/alice/deposit", "{\"amount\":1}", "Idempotency-Key", key);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return String.valueOf(Driver.revision(answer));
+        return String.valueOf(NodeApi.revision(answer));
     }
 
     static List<Throwable> failuresOf(Class<?> test) {

@@ -8,6 +8,7 @@ import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.scenarios.pockets.Pockets;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Workload;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Commands and those of their consumer take effect once while events are removed within seconds, also if the node that removes them fails. */
 @NullMarked
-final class RetentionLoad extends FeatureLoad {
+final class RetentionLoad extends Workload {
     private static final int POCKETS = 4;
 
     /** Removals wait for the consumer. On a slow machine, it falls ever further behind a load that does not wait for it. */
@@ -66,14 +67,14 @@ final class RetentionLoad extends FeatureLoad {
 
     /** Every pocket must lose events that it stores after this call. */
     @Override
-    Callable<Boolean> nextGoal() {
+    protected Callable<Boolean> nextGoal() {
         var heads = eventually().until(this::extents, all -> all.size() == POCKETS + 1).stream()
                 .collect(Collectors.toMap(EntityExtent::entity, EntityExtent::head));
         return () -> extents().stream().allMatch(each -> each.deleted() > heads.getOrDefault(each.entity(), 0L));
     }
 
     @Override
-    void check() {
+    protected void check() {
         var totals =
                 IntStream.range(0, POCKETS).map(pocket -> total("p" + pocket)).toArray();
         for (var pocket = 0; pocket < POCKETS; pocket++)

@@ -4,6 +4,7 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
@@ -11,6 +12,7 @@ import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestSettings;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.harness.Run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,8 +37,6 @@ final class StayingUpScenario {
     /** How long the cluster must stay as it is. */
     private static final Duration STEADY = Duration.ofSeconds(Long.getLong("parvi.scenario.steady-seconds", 12));
 
-    private final History history = new History();
-
     @TestSettings
     Map<String, String> timesOfProduction() {
         return Map.of(
@@ -48,7 +48,7 @@ final class StayingUpScenario {
 
     @Test
     @ClusterTest(store = TestStore.POSTGRES, needs = Needs.STORE_LINKS)
-    void on_postgres_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws IOException {
+    void on_postgres_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws Exception {
         underLoad(cluster, () -> {
             refuseForAMoment(cluster);
             cutStoreOfOldest(cluster);
@@ -59,7 +59,7 @@ final class StayingUpScenario {
 
     @Test
     @ClusterTest(store = TestStore.CASSANDRA, needs = Needs.STORE_LINKS)
-    void on_cassandra_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws IOException {
+    void on_cassandra_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws Exception {
         underLoad(cluster, () -> {
             cutStoreOfOldest(cluster);
             breakLink(cluster);
@@ -68,7 +68,7 @@ final class StayingUpScenario {
 
     @Test
     @ClusterTest(nodes = 5, store = TestStore.POSTGRES, needs = Needs.NETWORK)
-    void of_five_nodes_the_one_that_loses_packets_goes(TestCluster cluster) throws IOException {
+    void of_five_nodes_the_one_that_loses_packets_goes(TestCluster cluster) throws Exception {
         underLoad(cluster, () -> {
             var sick = cluster.byAge().get(0);
             var faults = TestCluster.names(5).stream()
@@ -83,7 +83,7 @@ final class StayingUpScenario {
     @Test
     @ClusterTest(nodes = 2)
     void of_two_nodes_the_healthy_one_survives_although_it_has_the_higher_address(TestCluster cluster)
-            throws IOException {
+            throws Exception {
         underLoad(cluster, () -> {
             cluster.apply(Fault.freeze("A"));
             awaitService(cluster, List.of("B"));
@@ -91,21 +91,14 @@ final class StayingUpScenario {
         });
     }
 
-    private void underLoad(TestCluster cluster, Runnable faults) throws IOException {
+    private void underLoad(TestCluster cluster, Runnable faults) throws Exception {
         awaitService(cluster, running(cluster));
-        try (var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history)) {
-            awaitCommands();
+        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
             faults.run();
-            awaitCommands();
-            driver.close();
-            assertThat(history.violations(driver.revisions(NodeApi.anyOf(cluster.nodes()))))
-                    .isEmpty();
-        }
-    }
+            run.awaitProgress();
 
-    private void awaitCommands() {
-        var enough = history.size() + ENTITIES;
-        await().atMost(WAIT_MAX).until(() -> history.size() >= enough);
+            assertThat(run.judge(new Account()).sentences()).isEmpty();
+        }
     }
 
     private static void refuseForAMoment(TestCluster cluster) {

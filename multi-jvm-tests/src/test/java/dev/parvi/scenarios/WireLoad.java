@@ -3,6 +3,7 @@ package dev.parvi.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * money for several, so the balances show each command that was repeated or left out.
  */
 @NullMarked
-final class WireLoad extends FeatureLoad {
+final class WireLoad extends Workload {
     private static final long FUNDS = 1_000_000;
     private static final int BETWEEN_FAULTS = 10;
 
@@ -56,13 +57,13 @@ final class WireLoad extends FeatureLoad {
     }
 
     @Override
-    Callable<Boolean> nextGoal() {
+    protected Callable<Boolean> nextGoal() {
         var wanted = started.get() + BETWEEN_FAULTS;
         return () -> started.get() >= wanted;
     }
 
     @Override
-    void check() {
+    protected void check() {
         requireEnds(api, started.get());
         assertThat(IntStream.range(0, started.get())
                         .filter(number -> isGiro(number) && !isRejected(number))

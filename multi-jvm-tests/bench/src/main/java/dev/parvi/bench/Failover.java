@@ -58,18 +58,18 @@ record Failover(AccountCluster cluster, int accounts) {
         var request = PeerRequest.DEPOSIT.of("f" + account);
         var url = URI.create(cluster.urls().get(account % (AccountCluster.NODES - 1)) + request.path());
         var begun = System.nanoTime();
-        while (!isAnswered(url, request.body(), key, ATTEMPT_MILLIS)) {
+        while (!isAnswered(url, request.body(), key)) {
             if (System.nanoTime() - begun > COMMAND_MAX.toNanos())
                 throw new IllegalStateException("no answer from " + url);
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
     }
 
-    static boolean isAnswered(URI url, String body, String key, int millis) {
+    private static boolean isAnswered(URI url, String body, String key) {
         try {
             var call = (HttpURLConnection) url.toURL().openConnection();
-            call.setConnectTimeout(millis);
-            call.setReadTimeout(millis);
+            call.setConnectTimeout(ATTEMPT_MILLIS);
+            call.setReadTimeout(ATTEMPT_MILLIS);
             call.setRequestProperty("Accept", "application/json");
             call.setRequestProperty("Content-Type", "application/json");
             call.setRequestProperty("Idempotency-Key", key);

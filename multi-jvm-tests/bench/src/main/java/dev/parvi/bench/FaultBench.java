@@ -1,20 +1,30 @@
 package dev.parvi.bench;
 
 import dev.parvi.bench.peers.AccountCluster;
-import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.bench.peers.PlainPekko;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.NodeChoice;
+import dev.parvi.testkit.harness.Request;
+import dev.parvi.testkit.harness.Sender;
+import dev.parvi.testkit.harness.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Gives three nodes of Parvi and of plain Pekko the same fault, and measures how long their clients notice it. No node is restarted. */
+/**
+ * Gives three nodes of Parvi and of plain Pekko the same fault, and measures how long the clients of the harness notice it. No node is
+ * restarted. A {@code TestCluster} cannot start plain Pekko, so both get their faults from {@link Ailment}.
+ */
 @Command(
         name = "faults",
         mixinStandardHelpOptions = true,
@@ -25,6 +35,9 @@ final class FaultBench implements Callable<Integer> {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     private static final Duration QUIET = Duration.ofSeconds(20);
+    private static final int ACCOUNTS = 30;
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
     @Option(names = "--faults", split = ",", description = "Of ${COMPLETION-CANDIDATES} (default: all).")
     private List<Ailment> faults = List.of(Ailment.values());
@@ -74,23 +87,76 @@ final class FaultBench implements Callable<Integer> {
 
     private String observe(Ailment fault, boolean isParvi, AccountCluster cluster, Firewall firewall)
             throws IOException, InterruptedException {
-        try (var clients = new Depositors(cluster)) {
-            Thread.sleep(WARM_UP.toMillis());
-            if (!clients.awaitQuiet(SETTLING, Duration.ofSeconds(seconds)) && fault != Ailment.CLOCK)
+        var nodes = NodeChoice.blind(() -> running(cluster).isEmpty() ? cluster.urls() : running(cluster));
+        var clients = new Clients(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX));
+        try (var deposits = new Deposits(clients, ACCOUNTS);
+                var greedy = new GreedyClient(clients)) {
+            deposits.startOneForEach(PERIOD);
+            Thread.sleep(WARM_UP);
+            clients.resetWaits();
+            if (!awaitQuiet(clients, cluster, Duration.ZERO, SETTLING) && fault != Ailment.CLOCK)
                 throw new IllegalStateException("the machine is too busy: deposits fail without a fault");
+            clients.resetWaits();
             var begun = System.nanoTime();
             if (fault == Ailment.HEAP)
-                clients.repeat(
-                        isParvi
-                                ? new PeerRequest("POST", "/unbounded/greedy/add", "{}")
-                                : PeerRequest.DEPOSIT.of(PlainPekko.GREEDY));
+                greedy.startOn(isParvi ? new Request("unbounded", "Add", "add", "{}") : Request.deposit(1));
             fault.begin(cluster, firewall);
-            var isServed = clients.awaitQuiet(QUIET, Duration.ofSeconds(seconds));
-            var lost = clients.lostNodes();
+            var isServed = awaitQuiet(clients, cluster, Duration.ofNanos(System.nanoTime() - begun), QUIET);
+            var lost = cluster.urls().stream()
+                    .filter(url -> clients.sender().get(url).status() == 0)
+                    .count();
             var served = isServed
-                    ? Math.round(Math.max(0, clients.lastFailureNanos() - begun) / 1e9) + " s"
+                    ? Math.round(clients.waits().lastFailure().toMillis() / 1e3) + " s"
                     : lost == AccountCluster.NODES ? "never" : "over " + seconds + " s";
             return served + " | " + lost;
+        }
+    }
+
+    /**
+     * Waits until no deposit has failed for a while. Returns false if one fails after the limit, or no node is left.
+     *
+     * @param elapsed the time since the waits were reset
+     */
+    private boolean awaitQuiet(Clients clients, AccountCluster cluster, Duration elapsed, Duration quiet)
+            throws InterruptedException {
+        var begun = System.nanoTime();
+        while (true) {
+            var failedAfter = clients.waits().lastFailure().minus(elapsed).toNanos();
+            if (System.nanoTime() - begun - Math.max(0, failedAfter) >= quiet.toNanos()) return true;
+            if (failedAfter > Duration.ofSeconds(seconds).toNanos()
+                    || running(cluster).isEmpty()) return false;
+            Thread.sleep(200);
+        }
+    }
+
+    private static List<String> running(AccountCluster cluster) {
+        return IntStream.range(0, AccountCluster.NODES)
+                .filter(node -> cluster.nodes().get(node).isAlive())
+                .mapToObj(cluster.urls()::get)
+                .toList();
+    }
+
+    /** Repeats the command that fills the heap. Its failures do not count. */
+    private static final class GreedyClient extends Workload {
+        private static final int COMMANDS_MAX = 1_000;
+
+        private final Clients clients;
+
+        GreedyClient(Clients clients) {
+            this.clients = clients;
+        }
+
+        void startOn(Request request) {
+            pace(
+                    Duration.ZERO,
+                    PERIOD,
+                    COMMANDS_MAX,
+                    () -> clients.sender()
+                            .ask(
+                                    clients.nodes().choose(),
+                                    request,
+                                    PlainPekko.GREEDY,
+                                    UUID.randomUUID().toString()));
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.parvi.testkit.cluster;
 
+import com.typesafe.config.Config;
+import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.Link;
 import dev.parvi.testkit.NodeNetwork;
 import dev.parvi.testkit.ProcessNode;
@@ -158,16 +160,30 @@ public final class TestCluster implements AutoCloseable {
 
     private TestNode start(String name) {
         if (oneJvm != null) return oneJvm.start(name, arguments.forStartOf(name));
-        var data = disk == null ? folder : disk.folder();
         var environment = clocks == null ? Map.<String, String>of() : clocks.environmentOf(name);
         var launcher = storeLinks == null ? List.<String>of() : storeLinks.launcherOf(name);
         return ProcessNode.start(
                 launcher,
                 ProcessNode.Jvm.own(ProcessNode.SMALL_JVM),
                 environment,
-                data,
+                data(),
                 folder,
                 arguments.forStartOf(name, loopback.hostOf(name)));
+    }
+
+    private Path data() {
+        return disk == null ? folder : disk.folder();
+    }
+
+    /**
+     * Returns the settings that all nodes get at their next start, with which a judge can open their store.
+     *
+     * @hidden
+     */
+    public Config settings() {
+        var all = new ArrayList<>(List.of("--data", data().toString()));
+        all.addAll(arguments.current());
+        return Parvi.settingsOfRun(all).effective();
     }
 
     /** Returns the folder for the data of nodes with their own disk. It exists until the cluster is closed. */

@@ -38,7 +38,7 @@ final class Director {
     private final List<String> names;
     private final DrillLog log;
     private final DrillOperator operator;
-    private final Workload workload;
+    private final RandomRequests workload;
     private final Set<String> down = ConcurrentHashMap.newKeySet();
 
     /** The repairs of the faults that are active. */
@@ -56,7 +56,7 @@ final class Director {
     private volatile boolean isInEpisode;
     private volatile Duration calmAt = Duration.ZERO;
 
-    Director(TestCluster cluster, int count, DrillLog log, DrillOperator operator, Workload workload) {
+    Director(TestCluster cluster, int count, DrillLog log, DrillOperator operator, RandomRequests workload) {
         this.operator = operator;
         this.cluster = cluster;
         this.names = TestCluster.names(count);
@@ -117,7 +117,8 @@ final class Director {
         var longest = Duration.ZERO;
         while (log.elapsed().minus(begun).compareTo(LastingFault.OBSERVED) < 0) {
             if (!waitUntil(log.elapsed().plus(POLL_INTERVAL), false)) return;
-            var waited = List.of(workload.tally().currentWait(), log.elapsed().minus(begun));
+            var waited = List.of(
+                    workload.clients().counts().currentWait(), log.elapsed().minus(begun));
             longest = max(longest, Collections.min(waited));
         }
         failures.addAll(LastingFault.violations(kind, sick, down, longest));
@@ -276,7 +277,7 @@ final class Director {
                 judgeExit(added, cluster.node(added).exitCode());
         var thawed = nodeOf(Fault::thaw, fault);
         if (thawed.isPresent()) {
-            workload.sendBurst(thawed.get());
+            sendBurst(thawed.get());
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         log.fault(fault.toString());
@@ -294,12 +295,16 @@ final class Director {
         }
         if (exhausted.isPresent()) awaitFullHeap(exhausted.get());
         if (fault.equals(Fault.startStore())) noteReady("store", "the store", begun);
-        nodeOf(Fault::freeze, fault).ifPresent(workload::sendBurst);
+        nodeOf(Fault::freeze, fault).ifPresent(this::sendBurst);
         if (fault.equals(Fault.failDisk())) hasFailedDisk = true;
         if (fault.equals(Fault.mendDisk())) hasFailedDisk = false;
         undos.remove(fault);
         // Nodes that are down are all started together: a single one may have to wait for the others.
         fault.undo().filter(undo -> started(undo).isEmpty()).ifPresent(undos::add);
+    }
+
+    private void sendBurst(String name) {
+        workload.sendBurst(workload.plan().withScheme(cluster.node(name).url()));
     }
 
     /** A power loss ends all nodes. So does the repair of a failed disk, because it is mounted again. */

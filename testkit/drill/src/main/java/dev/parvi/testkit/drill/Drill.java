@@ -16,6 +16,12 @@ import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.AnswerCounts;
+import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.NodeChoice;
+import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.Sender;
+import dev.parvi.testkit.harness.Streams;
 import dev.parvi.testkit.history.Checker;
 import dev.parvi.testkit.history.History;
 import dev.parvi.testkit.history.Journal;
@@ -41,8 +47,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One drill: starts a cluster under load, executes a schedule of faults, repairs them, waits for the outcome of every command, and compares
- * the clients' answers with the journal. With the samples, it also runs {@link Transfers} and checks their {@link Books}.
+ * One drill: a {@link Run} of {@link RandomRequests} and streams, whose faults the {@link Director} takes from a random schedule. With the
+ * samples, it also runs {@link Transfers} and checks their {@link Books}.
  */
 final class Drill {
     private static final Duration DECIDE_MAX = Duration.ofSeconds(90);
@@ -53,6 +59,7 @@ final class Drill {
 
     private static final Duration NOTICE_LATE_FEED = Duration.ofSeconds(10);
     private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int READERS = 4;
 
     private final Plan plan;
     private final List<Entity<?, ?>> entities;
@@ -62,8 +69,6 @@ final class Drill {
     private final Set<Needs> needed = EnumSet.noneOf(Needs.class);
     private final List<FaultKind> kinds;
     private final FaultSchedule schedule;
-    private final History history = new History();
-    private final AnswerCounts tally = new AnswerCounts();
     private final List<DrillResult.Sample> samples = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
     private final List<Checker> ownCheckers;
@@ -183,29 +188,47 @@ final class Drill {
     DrillResult run() throws InterruptedException {
         var begun = Instant.now();
         try (var canary = StallCanary.start();
-                var cluster = started()) {
+                var cluster = started();
+                var run = runOn(cluster);
+                var streams = new Streams(run.clients())) {
             console.print("All failures from here on are intended, unless the verdict says otherwise.");
             console.print("");
             var log = new DrillLog(console::onEntry);
-            var nodes = new NodeChoice(cluster, plan.scheme());
-            var workload = new Workload(plan, history, nodes, tally, new Sender(client));
+            var workload = run.add(new RandomRequests(plan, run.clients()));
             var operator = new DrillOperator(cluster, server, config, workload, log);
             var running = new Director(cluster, plan.nodes(), log, operator, workload);
             director = running;
             if (isStopped) running.stop();
-            var ticker = ticker(log, cluster, workload, running);
-            workload.start();
-            var transfers = plan.hasTransfers() ? workload.startTransfers() : null;
+            var ticker = ticker(log, cluster, run.clients().counts(), running);
+            workload.startClients();
+            follow(streams);
+            var transfers = plan.hasTransfers() ? run.add(new Transfers(workload)) : null;
             ticker.start();
             var played = running.play(schedule, plan.duration());
-            if (isStopped) workload.end();
+            if (isStopped) run.stop();
             running.repair();
             config = operator.config();
-            var verdict = judge(workload, transfers, running, ClockFaults.of(log));
+            console.print("all faults are repaired; open commands are retried until their outcome is known");
+            run.awaitOutcomes(DECIDE_MAX, running::restartExited);
+            running.repair();
+            var verdict = judge(run, workload, transfers, streams, running, ClockFaults.of(log));
             isOver = true;
             ticker.join();
-            return result(begun, played, verdict, running, log, stalls(canary, log));
+            return result(begun, played, verdict, run.clients().counts(), running, log, stalls(canary, log));
         }
+    }
+
+    private Run runOn(TestCluster cluster) {
+        var nodes = NodeChoice.balanced(() -> NodeChoice.running(cluster.nodes()).stream()
+                .map(plan::withScheme)
+                .toList());
+        return new Run(cluster, new Clients(nodes, new Sender(client), Set.copyOf(plan.alwaysStoring())));
+    }
+
+    private void follow(Streams streams) {
+        var types = plan.requests().typeNames();
+        for (var number = 0; number < READERS; number++)
+            streams.follow(types.get(number % types.size()), plan.idPrefix() + number % plan.ids());
     }
 
     private TestCluster started() {
@@ -228,6 +251,7 @@ final class Drill {
             Instant begun,
             int played,
             Verdict verdict,
+            AnswerCounts tally,
             Director running,
             DrillLog log,
             List<DrillResult.Stall> stalls) {
@@ -240,7 +264,7 @@ final class Drill {
                 schedule.episodes().size(),
                 isStopped,
                 verdict,
-                byType(),
+                byType(tally),
                 tally.refusals(),
                 Stream.of(running.failures(), unhandled, unreadable)
                         .flatMap(List::stream)
@@ -268,55 +292,51 @@ final class Drill {
         return left.isEmpty() ? List.of() : List.of("Not reached in time: " + String.join(", ", left) + ".");
     }
 
-    /** Waits until all commands have an outcome and all streams have caught up, with all nodes up, and checks the history. */
-    private Verdict judge(Workload workload, @Nullable Transfers transfers, Director running, ClockFaults clocks)
+    /** Waits until consumers and streams have caught up, and checks the history. */
+    private Verdict judge(
+            Run run,
+            RandomRequests workload,
+            @Nullable Transfers transfers,
+            Streams streams,
+            Director running,
+            ClockFaults clocks)
             throws InterruptedException {
-        console.print("all faults are repaired; open commands are retried until their outcome is known");
-        workload.end();
-        var until = System.nanoTime() + DECIDE_MAX.toNanos();
-        while (workload.hasOpen()) {
-            if (System.nanoTime() > until) workload.giveUp();
-            running.restartExited();
-            Thread.sleep(50);
-        }
-        running.repair();
         try (var store = EventStore.open(config)) {
-            var effects = effects(store, running, clocks);
-            var checkers = new ArrayList<Checker>(transfers == null ? List.of() : books(transfers, running));
-            checkers.add(effects);
-            checkers.addAll(ownCheckers);
+            var effects = effects(store, run.clients().history(), running, clocks);
+            if (transfers != null) read(transfers, running);
             // Scheduled commands have stored their events by now.
-            for (var reader : workload.readers()) {
-                awaitEnd(reader, store, running);
+            streams.awaitEnds(
+                    entity -> store.head(entity).orTimeout(30, TimeUnit.SECONDS).join(),
+                    STREAMS_MAX,
+                    running::restartExited);
+            for (var reader : streams.readers())
                 if (reader.isForbidden())
                     unread.add("Not checked: the stream of " + reader.entity() + ", which the rules forbid.");
-            }
             Judge.Requests requests = (entity, method, key) -> {
                 // The decisions of other types may depend on the time.
                 if (!plan.alwaysStoring().contains(EntityName.parse(entity).type())) return Optional.empty();
                 return DrillClient.Key.isValid(key) ? Optional.of(workload.requestOf(key)) : effects.requestOf(key);
             };
             console.print("comparing the journal with the clients' answers");
-            var judge = Judge.of(requests, entities.toArray(Entity<?, ?>[]::new));
-            for (var checker : checkers) judge = judge.with(checker);
-            return judge.judge(history, Journal.of(store));
+            var judge =
+                    Judge.of(requests, entities.toArray(Entity<?, ?>[]::new)).with(effects);
+            for (var checker : ownCheckers) judge = judge.with(checker);
+            return run.judge(judge, Journal.of(store));
         }
     }
 
-    /** Reads transfers and accounts as a client does, and returns their checkers. */
-    private List<Checker> books(Transfers transfers, Director running) throws InterruptedException {
+    /** Reads transfers and accounts as a client does. */
+    private void read(Transfers transfers, Director running) throws InterruptedException {
         try {
-            var books = transfers.read(running::restartExited);
-            console.print(books.toString());
-            return books.checkers();
+            console.print(transfers.read(running::restartExited).toString());
         } catch (IllegalStateException failure) {
             unreadable = List.of("the transfers cannot be read: " + failure.getMessage());
-            return List.of();
         }
     }
 
     /** Waits until consumers have handled all events, and compares their commands with the journal. */
-    private Effects effects(EventStore store, Director running, ClockFaults clocks) throws InterruptedException {
+    private Effects effects(EventStore store, History history, Director running, ClockFaults clocks)
+            throws InterruptedException {
         var consumers = consumers();
         if (!consumers.isEmpty()) {
             console.print("waiting until consumers have handled all events");
@@ -324,37 +344,26 @@ final class Drill {
                     new ConsumerAdmin(consumers, List.of(), store, name -> false), running::restartExited);
         }
         var until = System.nanoTime() + EFFECTS_MAX.toNanos();
-        var effects = effects(store, consumers, clocks);
+        var effects = effects(store, history, clocks);
         // A scheduled command that found its entity unavailable is repeated after a pause.
         while (effects.hasViolations() && System.nanoTime() < until) {
             running.restartExited();
             Thread.sleep(TICK.toMillis());
-            effects = effects(store, consumers, clocks);
+            effects = effects(store, history, clocks);
         }
         if (effects.events() > 0) console.print(effects.toString());
         if (effects.endedProcesses() > 0) console.print("processes that have ended: " + effects.endedProcesses());
         return effects;
     }
 
-    private Effects effects(EventStore store, List<EventConsumer<?>> consumers, ClockFaults clocks) {
+    private Effects effects(EventStore store, History history, ClockFaults clocks) {
         var isLateFeed = PersistenceSettings.from(config).store().contains("cassandra:");
         var scheduled =
                 new ScheduledEffects(KnownRevisions.of(history), isLateFeed ? NOTICE_LATE_FEED : NOTICE, clocks);
-        return Effects.of(entities, consumers, Journal.of(store), scheduled, plan.alwaysStoring()::contains);
+        return Effects.of(entities, consumers(), Journal.of(store), scheduled, plan.alwaysStoring()::contains);
     }
 
-    /** Gives the stream time to deliver all stored events. Events that are still missing then count as violations. */
-    private static void awaitEnd(StreamReader reader, EventStore store, Director running) throws InterruptedException {
-        var until = System.nanoTime() + STREAMS_MAX.toNanos();
-        var head = store.head(reader.entity()).orTimeout(30, TimeUnit.SECONDS).join();
-        while (!reader.isForbidden() && reader.last() < head && System.nanoTime() < until) {
-            running.restartExited();
-            Thread.sleep(50);
-        }
-        reader.close();
-    }
-
-    private Map<String, Long> byType() {
+    private Map<String, Long> byType(AnswerCounts tally) {
         var counts = new TreeMap<String, Long>();
         for (var type : plan.requests().typeNames()) counts.put(type, tally.acknowledgedOf(type));
         return counts;
@@ -368,14 +377,13 @@ final class Drill {
     }
 
     /** Takes a sample every second, for the status line and the report. */
-    private Thread ticker(DrillLog log, TestCluster cluster, Workload workload, Director running) {
+    private Thread ticker(DrillLog log, TestCluster cluster, AnswerCounts tally, Director running) {
         return new Thread(
                 () -> {
                     var before = 0L;
                     for (var next = System.nanoTime() + TICK.toNanos(); !isOver; next += TICK.toNanos()) {
                         while (!isOver && System.nanoTime() < next) LockSupport.parkNanos(next - System.nanoTime());
                         running.detectExits();
-                        workload.readers().forEach(StreamReader::closeIfSilent);
                         var now = tally.acknowledged();
                         var sample = new DrillResult.Sample(log.elapsed(), now - before, tally.currentWait());
                         samples.add(sample);

@@ -8,7 +8,8 @@ import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.drill.Sender.Meaning;
+import dev.parvi.testkit.harness.Sender;
+import dev.parvi.testkit.harness.Sender.Meaning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class DrillOperator {
 
     private final TestCluster cluster;
     private final @Nullable StoreServer server;
-    private final Workload workload;
+    private final RandomRequests workload;
     private final Plan plan;
     private final DrillLog log;
     private Config config;
@@ -46,7 +47,8 @@ final class DrillOperator {
      * @param server the server of the store, if the drill has started one
      * @param config the settings with which the nodes have started
      */
-    DrillOperator(TestCluster cluster, @Nullable StoreServer server, Config config, Workload workload, DrillLog log) {
+    DrillOperator(
+            TestCluster cluster, @Nullable StoreServer server, Config config, RandomRequests workload, DrillLog log) {
         this.cluster = cluster;
         this.server = server;
         this.config = config;
@@ -86,8 +88,8 @@ final class DrillOperator {
     private Sender.Answer manage(String path, String body, Random random) throws InterruptedException {
         var until = System.nanoTime() + ANSWER_MAX.toNanos();
         while (true) {
-            var node = cluster.node(workload.nodes().choose(random));
-            var answer = workload.sender().manage(node.managementUrl() + path, body);
+            var node = cluster.nodes().get(random.nextInt(plan.nodes()));
+            var answer = workload.clients().sender().manage(node.managementUrl() + path, body);
             if (answer.meaning() == Meaning.DONE) return answer;
             if (System.nanoTime() > until) throw new IllegalStateException(path + " got " + answer.summary());
             Thread.sleep(PAUSE.toMillis());

@@ -8,6 +8,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.validation.Rules;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.testkit.harness.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -186,20 +187,4 @@ final class DrillRequests {
      * @param json the request's body, or empty if it is to be generated
      */
     private record Template(String type, EntityType.Method method, String json) {}
-
-    /**
-     * One request without the entity's id.
-     *
-     * @param method the name in the {@code .proto}
-     * @param path the name in the URL
-     */
-    record Request(String type, String method, String path, String json) {
-        static Request deletion(String type) {
-            return new Request(type, EntityType.DELETION, "", "");
-        }
-
-        boolean isDeletion() {
-            return method.equals(EntityType.DELETION);
-        }
-    }
 }

@@ -65,9 +65,10 @@ record Plan(
         return SecuritySettings.from(config).operators() == SecuritySettings.Access.OPEN;
     }
 
-    /** Returns the scheme of the nodes' URLs for clients. */
-    String scheme() {
-        return TlsSettings.from(config, "parvi.http.tls").scheme();
+    /** Returns the URL of a node's client port, with the scheme that its settings require. */
+    String withScheme(String url) {
+        return url.replaceFirst(
+                "http", TlsSettings.from(config, "parvi.http.tls").scheme());
     }
 
     /** Returns the settings for a store on the nodes' own disk. */

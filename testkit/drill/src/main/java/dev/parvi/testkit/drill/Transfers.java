@@ -3,17 +3,23 @@ package dev.parvi.testkit.drill;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.parvi.testkit.drill.Books.Order;
-import dev.parvi.testkit.drill.Sender.Meaning;
+import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.Request;
+import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.Sender;
+import dev.parvi.testkit.harness.Sender.Meaning;
+import dev.parvi.testkit.harness.Workload;
+import dev.parvi.testkit.history.Checker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +28,8 @@ import java.util.stream.Stream;
  * <p>Each transfer has a payer of its own. Half of the payers get money only after their transfer was refused: a rejected withdrawal that is decided a
  * second time then takes this money.
  */
-final class Transfers {
-    static final int CLIENTS = 8;
-
+final class Transfers extends Workload {
+    private static final int CLIENTS = 8;
     private static final int TRANSFERS_MAX = 2_000;
     private static final int PAYEES = 5;
     /** The number of random requests that a client may send in the time of one transfer. */
@@ -33,15 +38,22 @@ final class Transfers {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration READ_MAX = Duration.ofSeconds(90);
 
-    private final Workload workload;
+    private final Clients clients;
     private final Plan plan;
     private final AtomicLong paidIn = new AtomicLong();
     /** The acknowledged transfers, with the final status that their clients saw, or an empty string. */
     private final Map<Order, String> started = new ConcurrentSkipListMap<>(Comparator.comparingLong(Order::amount));
 
-    Transfers(Workload workload) {
-        this.workload = workload;
-        this.plan = workload.plan();
+    private List<Checker> checkers = List.of();
+
+    /** Starts the clients. */
+    Transfers(RandomRequests requests) {
+        this.clients = requests.clients();
+        this.plan = requests.plan();
+        IntStream.range(0, CLIENTS).forEach(index -> {
+            var client = requests.newClient();
+            start(() -> run(client, index));
+        });
     }
 
     /**
@@ -49,20 +61,20 @@ final class Transfers {
      *
      * @param index from 0 to {@value #CLIENTS}, exclusive
      */
-    void run(DrillClient client, int index) {
+    private void run(DrillClient client, int index) throws InterruptedException {
         var interval = Collections.max(List.of(
                 plan.interval().multipliedBy(REQUESTS_EACH),
                 plan.duration().multipliedBy(CLIENTS).dividedBy(TRANSFERS_MAX)));
         // Clients take turns, so that short faults meet a transfer too.
-        workload.pause(interval.multipliedBy(index).dividedBy(CLIENTS));
-        for (var number = index + 1; workload.isRunning(); number += CLIENTS) {
+        pause(interval.multipliedBy(index).dividedBy(CLIENTS));
+        for (var number = index + 1; isRunning(); number += CLIENTS) {
             var begun = System.nanoTime();
             transfer(client, number);
-            workload.pause(interval.minusNanos(System.nanoTime() - begun));
+            pause(interval.minusNanos(System.nanoTime() - begun));
         }
     }
 
-    private void transfer(DrillClient client, int number) {
+    private void transfer(DrillClient client, int number) throws InterruptedException {
         var prefix = plan.idPrefix();
         var order = new Order(
                 prefix + "order-" + number, prefix + "payer-" + number, prefix + "payee-" + number % PAYEES, number);
@@ -71,12 +83,12 @@ final class Transfers {
         if (funding == Funding.BEFORE && !fund(client, order)) return;
         var json = "{\"from\":\"" + order.payer() + "\",\"to\":\"" + order.payee() + "\",\"amount\":" + number + "}";
         var request = order.isWire()
-                ? new DrillRequests.Request("wire", "Run", "run", json)
-                : new DrillRequests.Request("transfer", "Start", "start", json);
+                ? new Request("wire", "Run", "run", json)
+                : new Request("transfer", "Start", "start", json);
         if (!client.send(order.id(), request)) return;
         started.put(order, "");
         if (funding == Funding.MEANWHILE) fund(client, order);
-        var end = awaitEnd(order, random);
+        var end = awaitEnd(order);
         started.put(order, end);
         if (funding == Funding.AFTER && !end.isEmpty()) fund(client, order);
     }
@@ -84,17 +96,17 @@ final class Transfers {
     private boolean fund(DrillClient client, Order order) {
         // Enough for a second withdrawal, which would otherwise be rejected and leave no trace.
         var amount = 2 * order.amount();
-        var deposit = new DrillRequests.Request("account", "Deposit", "deposit", "{\"amount\":" + amount + "}");
+        var deposit = Request.deposit(amount);
         var isAcknowledged = client.send(order.payer(), deposit);
         if (isAcknowledged) paidIn.addAndGet(amount);
         return isAcknowledged;
     }
 
     /** Returns the final status, or an empty string if the workload ends first. */
-    private String awaitEnd(Order order, Random random) {
-        while (workload.isRunning()) {
-            workload.pause(POLL_INTERVAL);
-            var answer = get("/" + order.entity(), random);
+    private String awaitEnd(Order order) throws InterruptedException {
+        while (isRunning()) {
+            pause(POLL_INTERVAL);
+            var answer = get("/" + order.entity());
             var end = answer.meaning() == Meaning.DONE ? end(answer.json()) : "";
             if (!end.isEmpty()) return end;
         }
@@ -110,20 +122,20 @@ final class Transfers {
         };
     }
 
-    private Sender.Answer get(String path, Random random) {
-        var nodes = workload.nodes();
-        var node = nodes.choose(random);
-        var answer = workload.sender().get(nodes.url(node) + path);
+    private Sender.Answer get(String path) {
+        var nodes = clients.nodes();
+        var node = nodes.choose();
+        var answer = clients.sender().get(node + path);
         if (answer.meaning() != Meaning.DONE) nodes.avoid(node);
         return answer;
     }
 
     /**
-     * Reads all transfers and their accounts over HTTP. Throws an {@link IllegalStateException} if one cannot be read.
+     * Reads all transfers and their accounts over HTTP, for the {@link #checkers}. Throws an {@link IllegalStateException} if one cannot be read.
      *
      * @param repair starts nodes that have ended
      */
-    Books read(UnhandledEvents.Repair repair) throws InterruptedException {
+    Books read(Run.Repair repair) throws InterruptedException {
         var reading = new Reading(repair);
         var transfers = new ArrayList<Books.Transfer>();
         var accounts = new TreeMap<String, Books.Account>();
@@ -133,7 +145,14 @@ final class Transfers {
             for (var id : List.of(order.payer(), order.payee()))
                 if (!accounts.containsKey(id)) accounts.put(id, reading.account(id));
         }
-        return new Books(paidIn.get(), transfers, accounts);
+        var books = new Books(paidIn.get(), transfers, accounts);
+        checkers = books.checkers();
+        return books;
+    }
+
+    @Override
+    protected List<Checker> checkers() {
+        return checkers;
     }
 
     private static Value field(Struct object, String name) {
@@ -161,10 +180,9 @@ final class Transfers {
 
     /** The queries after the drill. */
     private final class Reading {
-        private final UnhandledEvents.Repair repair;
-        private final Random random = new Random(plan.seed());
+        private final Run.Repair repair;
 
-        Reading(UnhandledEvents.Repair repair) {
+        Reading(Run.Repair repair) {
             this.repair = repair;
         }
 
@@ -206,7 +224,7 @@ final class Transfers {
         private Struct json(String path) throws InterruptedException {
             var until = System.nanoTime() + READ_MAX.toNanos();
             while (true) {
-                var answer = get(path, random);
+                var answer = get(path);
                 if (answer.meaning() == Meaning.DONE) return answer.json();
                 if (answer.meaning() == Meaning.REFUSED || System.nanoTime() > until)
                     throw new IllegalStateException("GET " + path + " got " + answer.summary());

@@ -2,6 +2,7 @@ package dev.parvi.testkit.drill;
 
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.testkit.harness.Run.Repair;
 import java.time.Duration;
 import java.util.List;
 
@@ -43,10 +44,5 @@ final class UnhandledEvents {
                         ", such as " + held.getEntity() + " revision " + held.getRevision() + ": " + held.getFailure())
                 .orElse("");
         return "the consumer " + consumer.getName() + " has not handled all events" + example;
-    }
-
-    /** An action that may block. */
-    interface Repair {
-        void run() throws InterruptedException;
     }
 }

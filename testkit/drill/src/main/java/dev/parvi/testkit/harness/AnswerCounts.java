@@ -1,4 +1,4 @@
-package dev.parvi.testkit.drill;
+package dev.parvi.testkit.harness;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the answers of a drill and measures how long clients wait for them. */
-final class AnswerCounts {
+/** Counts the answers of a run and measures how long clients wait for them. */
+public final class AnswerCounts {
     private static final int EXAMPLES_MAX = 5;
 
     private final AtomicLong acknowledged = new AtomicLong();
@@ -51,40 +51,40 @@ final class AnswerCounts {
         if (oddities.size() < EXAMPLES_MAX) oddities.add(what);
     }
 
-    long acknowledged() {
+    public long acknowledged() {
         return acknowledged.get();
     }
 
-    long acknowledgedOf(String type) {
+    public long acknowledgedOf(String type) {
         var count = byType.get(type);
         return count == null ? 0 : count.sum();
     }
 
     /** Returns the number of rejections and refusals by reason. */
-    Map<String, Long> refusals() {
+    public Map<String, Long> refusals() {
         var counts = new TreeMap<String, Long>();
         refusals.forEach((why, count) -> counts.put(why, count.sum()));
         return counts;
     }
 
-    long oddCount() {
+    public long oddCount() {
         return faults.sum();
     }
 
     /** Returns the first examples. */
-    List<String> oddities() {
+    public List<String> oddities() {
         return List.copyOf(oddities);
     }
 
     /** Returns the longest wait of the commands that are still open. */
-    Duration currentWait() {
+    public Duration currentWait() {
         var now = System.nanoTime();
         return Duration.ofNanos(
                 open.values().stream().mapToLong(begun -> now - begun).max().orElse(0));
     }
 
     /** Returns the longest wait of the commands that have an outcome. */
-    Duration longestWait() {
+    public Duration longestWait() {
         return Duration.ofNanos(longestWaitNanos.get());
     }
 }

@@ -1,45 +1,66 @@
-package dev.parvi.testkit.drill;
+package dev.parvi.testkit.harness;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.runtime.ask.SignInOptions;
 import dev.parvi.runtime.ask.SignedInClient;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Sends one request to one node and classifies the answer. */
-final class Sender {
+public final class Sender {
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(6);
     private static final Duration MANAGEMENT_MAX = Duration.ofMinutes(1);
-    private static final String ASKED_SECONDS = "5";
+    /** Less than {@link #ATTEMPT_MAX}, so that a node can answer before its client gives up. */
+    private static final Map<String, String> ASKED_TIMEOUT = Map.of("Request-Timeout", "5");
+
     private static final Set<Integer> LATER = Set.of(408, 501, 503);
     private static final Pattern CODE = Pattern.compile("\"code\"\\s*:\\s*\"([^\"]*)\"");
 
     private final SignedInClient http;
+    private final Duration attemptMax;
+    private final Map<String, String> headers;
 
-    Sender(SignedInClient http) {
+    public Sender(SignedInClient http) {
+        this(http, ATTEMPT_MAX, ASKED_TIMEOUT);
+    }
+
+    private Sender(SignedInClient http, Duration attemptMax, Map<String, String> headers) {
         this.http = http;
+        this.attemptMax = attemptMax;
+        this.headers = headers;
+    }
+
+    public static Sender withoutSignIn() {
+        return new Sender(new SignInOptions().client(ConfigFactory.load(), "parvi.http.tls"));
+    }
+
+    /** Returns a sender that waits this long for an answer, and leaves the time limit of the request to the node. */
+    public Sender waiting(Duration limit) {
+        return new Sender(http, limit, Map.of());
     }
 
     /** Sends a command, or a query if the key is empty. */
-    Answer ask(String node, DrillRequests.Request request, String id, String key) {
+    public Answer ask(String node, Request request, String id, String key) {
         var entity = node + '/' + request.type() + '/' + id;
-        var asked = HttpRequest.newBuilder(URI.create(request.isDeletion() ? entity : entity + '/' + request.path()))
-                .timeout(ATTEMPT_MAX)
+        var asked = attempt(request.isDeletion() ? entity : entity + '/' + request.path())
                 .header("Content-Type", "application/json")
                 // The binary reply can be compared with the stored one byte by byte.
                 .header("Accept", "application/protobuf, application/problem+json")
                 // The start of a process is the command that can be compared with the store.
-                .header("Prefer", "respond-async")
-                .header("Request-Timeout", ASKED_SECONDS);
+                .header("Prefer", "respond-async");
         if (request.isDeletion()) asked.DELETE();
         else asked.POST(HttpRequest.BodyPublishers.ofString(request.json()));
         if (!key.isEmpty()) asked.header("Idempotency-Key", key);
@@ -52,23 +73,28 @@ final class Sender {
         return get(node + path);
     }
 
-    Answer get(String url) {
-        return send(
-                HttpRequest.newBuilder(URI.create(url)).timeout(ATTEMPT_MAX).header("Request-Timeout", ASKED_SECONDS));
+    public Answer get(String url) {
+        return send(attempt(url));
+    }
+
+    private HttpRequest.Builder attempt(String url) {
+        var request = HttpRequest.newBuilder(URI.create(url)).timeout(attemptMax);
+        headers.forEach(request::header);
+        return request;
     }
 
     /** Sends a GET to a management port, or a POST if there is a body. Such requests may have to read much of the store. */
-    Answer manage(String url, String body) {
+    public Answer manage(String url, String body) {
         var request = HttpRequest.newBuilder(URI.create(url)).timeout(MANAGEMENT_MAX);
         return send(body.isEmpty() ? request : request.POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    /** Opens the stream of an entity's events after this revision. */
-    HttpResponse<java.io.InputStream> events(String node, String type, String id, long after)
+    /** Opens the stream of an entity's events, after the event with this id unless the id is empty. */
+    HttpResponse<InputStream> events(String node, String type, String id, String query, String lastId)
             throws IOException, InterruptedException {
-        var asked = HttpRequest.newBuilder(URI.create(node + '/' + type + '/' + id + "/events"))
+        var asked = HttpRequest.newBuilder(URI.create(node + '/' + type + '/' + id + "/events" + query))
                 .header("Accept", "text/event-stream");
-        if (after > 0) asked.header("Last-Event-ID", Long.toString(after));
+        if (!lastId.isEmpty()) asked.header("Last-Event-ID", lastId);
         return http.send(asked, HttpResponse.BodyHandlers.ofInputStream());
     }
 
@@ -84,7 +110,7 @@ final class Sender {
     }
 
     /** The meaning of an answer for a client, as defined in docs/http.md. */
-    enum Meaning {
+    public enum Meaning {
         DONE,
         /** This attempt has stored nothing, and a retry would not either. */
         REFUSED,
@@ -102,7 +128,7 @@ final class Sender {
      * @param status the HTTP status, or 0 if there was no answer
      * @param revision the entity's revision, or 0 if the answer has none
      */
-    record Answer(Meaning meaning, int status, long revision, boolean isReplayed, byte[] body) {
+    public record Answer(Meaning meaning, int status, long revision, boolean isReplayed, byte[] body) {
         static Answer of(HttpResponse<byte[]> response) {
             var headers = response.headers();
             var tag = headers.firstValue("ETag").orElse("0").replaceAll("[^0-9]", "");
@@ -127,7 +153,7 @@ final class Sender {
         }
 
         /** Parses the body as a JSON object. */
-        Struct json() {
+        public Struct json() {
             try {
                 var object = Struct.newBuilder();
                 JsonFormat.parser().merge(new String(body, StandardCharsets.UTF_8), object);
@@ -138,7 +164,7 @@ final class Sender {
         }
 
         /** Returns a short text for messages, such as {@code 409 failed-precondition}. */
-        String summary() {
+        public String summary() {
             return status == 0 ? "no answer" : (status + " " + code(body)).strip();
         }
 

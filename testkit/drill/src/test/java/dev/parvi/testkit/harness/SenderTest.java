@@ -1,4 +1,4 @@
-package dev.parvi.testkit.drill;
+package dev.parvi.testkit.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,7 @@ class SenderTest {
             var sender = new Sender(options.client(ConfigFactory.load(), "parvi.http.tls"));
             var url = "http://127.0.0.1:" + server.getAddress().getPort();
             assertThat(sender.outcome(url, "account", "a", "key").status()).isEqualTo(200);
-            assertThat(sender.events(url, "account", "a", 0).statusCode()).isEqualTo(200);
+            assertThat(sender.events(url, "account", "a", "", "").statusCode()).isEqualTo(200);
         } finally {
             server.stop(0);
         }
