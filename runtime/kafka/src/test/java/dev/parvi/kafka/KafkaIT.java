@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import dev.parvi.entity.Settings;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -417,11 +418,11 @@ class KafkaIT {
         root.addAppender(log);
         log.start();
         var connection = new KafkaConnector()
-                .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver()), Map.of())
+                .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of())
                 .orElseThrow();
         try {
             connection.start(
-                    InMemoryEntities.of(Clock.systemUTC(), new Driver()),
+                    InMemoryEntities.of(Clock.systemUTC(), new Driver(Settings.of(Map.of()))),
                     "other",
                     STORE,
                     StoreRole.getDefaultInstance());

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import dev.parvi.entity.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class KafkaSettingsTest {
     @Test
     void nothing_is_connected_without_topics() {
         var config = ConfigFactory.load();
-        assertThat(new KafkaConnector().of(config, HttpSettings.from(config), List.of(new Driver()), Map.of()))
+        assertThat(new KafkaConnector().of(config, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of()))
                 .isEmpty();
     }
 
@@ -61,6 +62,6 @@ class KafkaSettingsTest {
                         "parvi.kafka { servers = \"localhost:9092\"" + ", out = [{topic = other, entity = driver}] }"))
                 .withFallback(ConfigFactory.load())
                 .resolve();
-        new KafkaConnection(KafkaSettings.from(config), HttpSettings.from(config), List.of(new Driver()), Map.of());
+        new KafkaConnection(KafkaSettings.from(config), HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
     }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import dev.parvi.entity.Settings;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,7 +56,7 @@ class OpenTransactionsIT {
             topics.send(TOPIC, 1, "behind the other");
             assertThat(topics.read(TOPIC)).isEmpty();
 
-            var connection = new KafkaConnection(settings, HttpSettings.from(config), List.of(new Driver()), Map.of());
+            var connection = new KafkaConnection(settings, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
             try (var session =
                     TransactionalConsumer.begin(connection.consumers().get(0), "1")) {
                 session.resume(TopicMark.getDefaultInstance());

@@ -1,5 +1,7 @@
 package dev.parvi.kafka;
 
+import dev.parvi.entity.Settings;
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +14,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 class PositionHandlerTest {
-    private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Driver());
+    private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Driver(Settings.of(Map.of())));
 
     @Test
     void a_record_moves_the_driver() {

@@ -1,5 +1,6 @@
 package dev.parvi.samples.rides;
 
+import dev.parvi.entity.Settings;
 import static dev.parvi.entity.Rejection.Code.FAILED_PRECONDITION;
 import static dev.parvi.entity.Rejection.Code.INVALID_ARGUMENT;
 
@@ -17,6 +18,12 @@ import java.time.Instant;
 public final class Driver extends DriverEntity {
     static final Duration OFFER = Duration.ofSeconds(20);
 
+    private final Duration offerTime;
+
+    public Driver(Settings settings) {
+        offerTime = settings.duration("rides.offer", OFFER);
+    }
+
     @Override
     protected Effect<DriverStatus> move(DriverState state, MoveRequest command, CommandContext context) {
         var position = command.getPosition();
@@ -33,7 +40,7 @@ public final class Driver extends DriverEntity {
         if (!state.getCurrentRideId().isEmpty()) return reject(FAILED_PRECONDITION, "the driver is on a ride");
         if (isOffered(state, context.time()) || isAwaited(state))
             return reject(FAILED_PRECONDITION, "another ride is offered");
-        var until = context.time().plus(OFFER);
+        var until = context.time().plus(offerTime);
         return persist(offered(command.getRideId(), toTimestamp(until), command.getDispatched()))
                 .thenReply(after -> status(after, context));
     }

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Kills nodes while rides are dispatched and charged, with a payment service that fails, hangs and declines. */
-@Isolated("Drivers must accept their offers within 20 seconds, which fails beside other clusters.")
 final class DispatchIT {
     private static final List<String> RIDERS = List.of("eve", "slow", "flaky", "unlucky", "broke");
     private static final List<String> PAYING = RIDERS.subList(0, 3);
@@ -47,6 +46,8 @@ final class DispatchIT {
                 payments.url(),
                 "payments.token",
                 PaymentService.TOKEN,
+                "rides.offer",
+                Trips.LONG_OFFER,
                 "rides.settlement",
                 "* * * * *");
     }
@@ -86,7 +87,6 @@ final class DispatchIT {
     private void killEachNode(TestCluster cluster) throws IOException {
         try (var parvi = connect(cluster)) {
             search(parvi, 4);
-            // The drivers accept before the restart, which can take longer than their offers last.
             cluster.apply(Fault.kill("A"));
             accept(parvi, 4);
             cluster.apply(Fault.restart("A"));

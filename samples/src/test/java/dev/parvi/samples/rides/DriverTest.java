@@ -1,5 +1,7 @@
 package dev.parvi.samples.rides;
 
+import dev.parvi.entity.Settings;
+import java.util.Map;
 import static dev.parvi.entity.Rejection.Code.FAILED_PRECONDITION;
 import static dev.parvi.entity.Rejection.Code.INVALID_ARGUMENT;
 import static dev.parvi.samples.rides.DriverEntity.declined;
@@ -13,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class DriverTest {
-    private final EntityScenario<DriverState, DriverEvent> driver = EntityScenario.of(new Driver());
+    private final EntityScenario<DriverState, DriverEvent> driver = EntityScenario.of(new Driver(Settings.of(Map.of())));
 
     @Test
     void the_latest_position_is_known() {

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the commands of docs/restore.md in their order, with a payment provider and an SQL read model. */
 @Tag("features")
-@Isolated("Drivers must accept their offers within 20 seconds, which fails beside other clusters.")
 final class RestorePageIT {
     private static final Pattern BLOCK =
             Pattern.compile("^# \\d+\\. [^\n]*\n(.*?)^(?:$|```)", Pattern.DOTALL | Pattern.MULTILINE);
@@ -46,7 +45,7 @@ final class RestorePageIT {
         var operator = new Operator(folder);
         var fares = new Fares(folder.resolve("report.db"));
         try (var payments = new PaymentService(0)) {
-            var provider = "payments { url = \"%s\", token = %s }%n".formatted(payments.url(), PaymentService.TOKEN);
+            var provider = "payments { url = \"%s\", token = %s }%nrides.offer = %s%n".formatted(payments.url(), PaymentService.TOKEN, Trips.LONG_OFFER);
             Files.writeString(folder.resolve("old.conf"), provider);
             Files.writeString(
                     folder.resolve("parvi.conf"),

@@ -192,6 +192,7 @@ final class RestoredRidesIT {
     private List<String> arguments(String store) {
         return List.of(
                 "--set=" + STORE + "=" + store,
+                "--set=rides.offer=" + Trips.LONG_OFFER,
                 "--set=payments.url=" + payments.url(),
                 "--set=payments.token=" + PaymentService.TOKEN);
     }

@@ -2,6 +2,9 @@ package dev.parvi.samples.rides;
 
 /** The requests of the tests of rides. */
 final class Trips {
+    /** The value of {@code rides.offer} for tests on real clocks, in which no offer may expire. */
+    static final String LONG_OFFER = "1h";
+
     static final Position HELSINKI = position(60.17, 24.94);
     static final long FARE = 1_250;
 
