@@ -167,7 +167,7 @@
     <unit.tests>none()</unit.tests>
     <integration.tests>${quick.tests}</integration.tests>
     <quick.tests>quick &amp; !integration &amp; !${later.stages}</quick.tests>
-    <later.stages>(seeds | mutations | features | faults | servers | releases | nightly | benchmark)</later.stages>
+    <later.stages>(seeds | mutations | cluster | import | console | testkits | kafka | packaging | features | nightly | benchmark)</later.stages>
     <unit.tests.skip>${skipTests}</unit.tests.skip>
     <skipTests>false</skipTests>
     <test.sources.skip>${maven.test.skip}</test.sources.skip>

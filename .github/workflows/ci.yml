@@ -39,14 +39,63 @@ jobs:
           name: reports
           path: "**/target/*-reports"
 
-  stage:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+  changed:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 5
+    outputs:
+      subjects: ${{ steps.find.outputs.subjects }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - id: find
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          .ci/changed "$BASE" >"$RUNNER_TEMP/subjects"
+          echo "subjects=$(jq -cnR '[inputs]' "$RUNNER_TEMP/subjects")" >>"$GITHUB_OUTPUT"
+
+  subject:
+    needs: changed
+    if: needs.changed.outputs.subjects != '[]'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        stage: [seeds, mutations, features, faults, servers, releases, nightly, benchmark]
+        subject: ${{ fromJSON(needs.changed.outputs.subjects) }}
+    env:
+      JAVA_HOME: /usr/lib/jvm/temurin-25-jdk-amd64
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Test
+        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/stages ${{ matrix.subject }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-${{ matrix.subject }}
+          path: |
+            **/target/*-reports
+            target/stages
+
+  stage:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [seeds, mutations, cluster, import, console, testkits, kafka, packaging, features, nightly, benchmark]
     env:
       JAVA_HOME: /usr/lib/jvm/temurin-25-jdk-amd64
     steps:

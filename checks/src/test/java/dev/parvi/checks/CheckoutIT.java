@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./parvi} and {@code ./mvnw} in a copy of the sources in which nothing is built, as a {@link RestrictedUser}. */
-@Tag("releases")
+@Tag("packaging")
 class CheckoutIT {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
 
@@ -68,17 +68,17 @@ class CheckoutIT {
     @Test
     void a_failed_run_names_each_test_with_its_log_and_a_command_that_repeats_it() throws IOException {
         write("BrokenTest", "@Test void it_fails() { fail(\"the first reason\"); } @Test void it_passes() {}");
-        write("BrokenIT", "@Tag(\"faults\") @Test void it_fails() { fail(\"the second reason\"); }");
+        write("BrokenIT", "@Tag(\"console\") @Test void it_fails() { fail(\"the second reason\"); }");
 
         var unit = fails("./mvnw test -am -pl telemetry -Dtest=BrokenTest");
         assertThat(unit).contains("1 passed, 1 failed", "FAILED BrokenTest it_fails\n  the first reason");
         assertThat(checkout().resolve(found("log: +(\\S+)", unit))).content().contains("BrokenTest.java:");
         assertThat(fails(found("repeat: (.*)", unit))).contains("0 passed, 1 failed", "the first reason");
 
-        var ignored = succeeds("./mvnw verify -am -pl telemetry -Dstage=faults -Dmaven.test.failure.ignore");
+        var ignored = succeeds("./mvnw verify -am -pl telemetry -Dstage=console -Dmaven.test.failure.ignore");
         assertThat(ignored).as("the verdict is Maven's").contains("BUILD SUCCESS", "FAILED BrokenIT it_fails");
         assertThat(fails(found("repeat: (.*)", ignored))).contains("0 passed, 1 failed", "the second reason");
-        assertThat(succeeds("./mvnw verify -Pbuilt -am -pl telemetry -Dstage=servers"))
+        assertThat(succeeds("./mvnw verify -Pbuilt -am -pl telemetry -Dstage=kafka"))
                 .as("an earlier failure does not count")
                 .contains("Tests run: 0");
     }
@@ -88,19 +88,19 @@ class CheckoutIT {
             throws IOException {
         // These tests need no programs and no earlier releases.
         Files.writeString(checkout().resolve(".ci/install"), "distribution_of() { :; }");
-        write("BrokenIT", "@Tag(\"faults\") @Test void it_fails() { fail(); }");
+        write("BrokenIT", "@Tag(\"console\") @Test void it_fails() { fail(); }");
         write("IdleIT", "@Tag(\"features\") @Disabled(\"needs a tool\") @Test void it_is_skipped() {}");
         write(
                 "LazyIT",
                 "@BeforeAll static void skip() { Assumptions.abort(); } @Tag(\"features\") @Test void it_runs() {}");
-        write("CrashingIT", "@Tag(\"servers\") @Test void it_crashes() { Runtime.getRuntime().halt(3); }");
-        write("GoodIT", "@Tag(\"servers\") @Tag(\"nightly\") @Test void it_passes() {}");
+        write("CrashingIT", "@Tag(\"kafka\") @Test void it_crashes() { Runtime.getRuntime().halt(3); }");
+        write("GoodIT", "@Tag(\"kafka\") @Tag(\"nightly\") @Test void it_passes() {}");
 
-        assertThat(fails(".ci/stages faults features servers benchmark nightly -am -pl telemetry"))
+        assertThat(fails(".ci/stages console features kafka benchmark nightly -am -pl telemetry"))
                 .contains("FAILED BrokenIT it_fails", "SKIPPED IdleIT it_is_skipped\n  needs a tool", "SKIPPED LazyIT")
-                .containsPattern("\nfaults .* FAILED, see.*\nfeatures .* FAILED, because no .*\nservers .* FAILED, see")
+                .containsPattern("\nconsole .* FAILED, see.*\nfeatures .* FAILED, because no .*\nkafka .* FAILED, see")
                 .containsPattern("\nbenchmark .* FAILED, because no test has run\nnightly .* passed\n");
-        assertThat(checkout().resolve("target/stages/faults.tsv"))
+        assertThat(checkout().resolve("target/stages/console.tsv"))
                 .content()
                 .matches("seconds\ttests\tfailed\tskipped\tmodule\tclass\n[0-9.]+\t1\t1\t0\ttelemetry\t.*BrokenIT\n");
         assertThat(fails("CI=true .ci/stages features -Pbuilt -am -pl telemetry"))

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the distribution outside the checkout, through a symbolic link, in a folder with spaces. If the tests run as
  * root, the command runs as another user, who cannot write to that folder.
  */
+@Tag("packaging")
 class DistributionIT {
     private static final Pattern ADDRESS = Pattern.compile("Ready at (http://[^,]+),");
     private static final Duration LIMIT = Duration.ofMinutes(5);

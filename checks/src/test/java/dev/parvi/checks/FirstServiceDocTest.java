@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Follows the page "Your first service" in a folder outside the checkout, as a {@link RestrictedUser}. */
 @Execution(ExecutionMode.CONCURRENT) // Maven takes as long as all other tests of this module.
+@Tag("packaging")
 class FirstServiceDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(parvi[\\w-]*)</artifactId>");
@@ -54,7 +55,6 @@ class FirstServiceDocTest {
         assertThat(output).content().contains(TESTED);
     }
 
-    @Tag("releases")
     @Test
     void a_new_project_reloads_saved_changes() throws Exception {
         var output = folder.resolve("output.txt");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Packages new projects with an older Jackson than the node has, and runs them with the distribution. */
-@Tag("releases")
+@Tag("packaging")
 class LibrariesDocTest {
     private static final Path ROOT = Repository.ofThisBuild().root().toAbsolutePath();
     private static final Pattern ADDRESS = Pattern.compile("Ready at (http://[^,]+),");

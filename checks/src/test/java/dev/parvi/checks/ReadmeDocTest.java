@@ -68,7 +68,7 @@ class ReadmeDocTest {
         type(commands, directory);
     }
 
-    @Tag("releases")
+    @Tag("packaging")
     @Test
     void a_cluster_does_what_the_readme_shows_and_survives_a_kill(@TempDir Path directory) throws IOException {
         var commands = README.commands().stream()

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./release} in a copy of the sources, with a key that only this test has. */
+@Tag("packaging")
 class ReleaseCommandIT {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final String URL = "https://git.example/parvi";
@@ -61,7 +62,6 @@ class ReleaseCommandIT {
         assertThat(REPOSITORY.file("samples/spring/pom.xml").text()).contains("version>" + version + "</");
     }
 
-    @Tag("releases")
     @Test
     void a_new_project_builds_and_runs_from_the_files_of_a_release_alone() throws Exception {
         succeeds("gpg --batch --passphrase '' --quick-generate-key test@example.org ed25519 sign");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the sample for Spring Boot outside the checkout, and runs its tests. */
-@Tag("releases")
+@Tag("packaging")
 class SpringDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final String SAMPLE = "samples/spring/";

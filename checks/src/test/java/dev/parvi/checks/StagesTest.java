@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 /** A test with a wrong tag would run in no stage, and so would never fail. */
 class StagesTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
-    private static final List<String> STAGES = words(".ci/stages", "(?m)^(?:usual|others)=\\((.*)\\)");
+    private static final List<String> STAGES = words(".ci/stages", "(?m)^(?:node|subjects|others)=\\((.*)\\)");
+    private static final long CLUSTER_TESTS_MAX = 64;
     private static final List<String> OF_UNIT_TESTS = List.of("unit", "seeds");
     private static final List<String> OF_EACH_CHANGE = List.of("quick", "unit", "integration");
 
@@ -19,9 +20,9 @@ class StagesTest {
         var tests = REPOSITORY.files().stream().filter(file -> file.path().contains("/src/test/java/"));
 
         assertThat(tests.flatMap(StagesTest::wrongTags)).isEmpty();
-        assertThat(wrongTags(new SourceFile("AnIT.java", "@Tag(\"fault\")\n@Tag(\"faults\")\n@Tag(\"seeds\")")))
-                .containsExactly("AnIT.java: fault", "AnIT.java: seeds");
-        assertThat(wrongTags(new SourceFile("ATest.java", "@Tag(\"faults\")"))).hasSize(1);
+        assertThat(wrongTags(new SourceFile("AnIT.java", "@Tag(\"clusters\")\n@Tag(\"cluster\")\n@Tag(\"seeds\")")))
+                .containsExactly("AnIT.java: clusters", "AnIT.java: seeds");
+        assertThat(wrongTags(new SourceFile("ATest.java", "@Tag(\"cluster\")"))).hasSize(1);
     }
 
     @Test
@@ -29,10 +30,37 @@ class StagesTest {
         var later =
                 STAGES.stream().filter(stage -> !OF_EACH_CHANGE.contains(stage)).toList();
 
-        assertThat(later).contains("faults");
+        assertThat(later).contains("cluster");
         assertThat(words("pom.xml", "<later.stages>\\((.*)\\)")).isEqualTo(later);
         assertThat(words(".github/workflows/ci.yml", "stage: \\[(.*)]")).isEqualTo(later);
         assertThat(words("CONTRIBUTING.md", "(?m)^\\| `([a-z]+)` \\|")).isEqualTo(STAGES);
+    }
+
+    /** The suite passes in one run only while it has few tests on real clocks. A new one replaces one. */
+    @Test
+    void the_stage_cluster_does_not_grow() {
+        var tests = REPOSITORY.files().stream().filter(file -> file.path().contains("/src/test/java/"));
+
+        assertThat(tests.mapToLong(StagesTest::clusterTests).sum()).isBetween(1L, CLUSTER_TESTS_MAX);
+    }
+
+    @Test
+    void each_subject_has_paths_that_exist() {
+        var paths = found(REPOSITORY.file(".ci/changed"), "(?m)^subject [a-z]+ (.*)")
+                .flatMap(Pattern.compile(" ")::splitAsStream);
+
+        assertThat(words(".ci/changed", "(?m)^subject ([a-z]+)"))
+                .isEqualTo(words(".ci/stages", "(?m)^subjects=\\((.*)\\)"));
+        assertThat(paths)
+                .allSatisfy(path -> assertThat(REPOSITORY.files())
+                        .as(path)
+                        .anyMatch(file -> file.path().startsWith(path)));
+    }
+
+    private static long clusterTests(SourceFile test) {
+        var isWholeClass = found(test, "(?m)^@Tag\\(\"(cluster)\"").findAny().isPresent();
+        return found(test, isWholeClass ? "(?m)^    @(Test|ParameterizedTest)\\b" : "(?m)^    @Tag\\(\"(cluster)\"")
+                .count();
     }
 
     private static Stream<String> wrongTags(SourceFile test) {

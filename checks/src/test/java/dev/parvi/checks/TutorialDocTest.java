@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Writes the files of the tutorial and types its commands, in the order of the page. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("packaging")
 class TutorialDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final List<Markdown.Block> BLOCKS = new Markdown(REPOSITORY.file("docs/tutorial.md")).blocks();
@@ -34,7 +35,6 @@ class TutorialDocTest {
         follow(withoutNode, folder);
     }
 
-    @Tag("releases")
     @Test
     void the_process_ends_as_shown_after_a_kill(@TempDir Path folder) throws IOException {
         assertThat(BLOCKS).anyMatch(block -> block.text().contains("$ kill -9 "));

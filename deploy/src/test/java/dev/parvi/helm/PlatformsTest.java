@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the rendered chart against the rules of Kubernetes, OpenShift, Argo CD and service meshes. */
+@Tag("unit")
 final class PlatformsTest {
 
     private static final Map<String, Object> VERIFYING = Map.of("verify.enabled", true);

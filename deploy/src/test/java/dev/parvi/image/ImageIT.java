@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Builds the image with the command and runs it with Podman, with the same restrictions as in Kubernetes. */
-@Tag("releases")
+@Tag("packaging")
 final class ImageIT {
     private static final Path CHECKOUT = Path.of("..");
     /** The Dockerfile of a project that copies its jars into the image itself. */

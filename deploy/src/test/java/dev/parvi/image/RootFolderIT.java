@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("releases")
+@Tag("packaging")
 final class RootFolderIT {
     @Test
     void a_node_starts_with_nothing_but_the_files_of_the_image(@TempDir Path folder) throws Exception {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus scrapes three nodes under load. Tests that it accepts the rules and has data for every query of every dashboard. */
-@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("packaging")
 final class PrometheusIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The metrics of features that these nodes do not use. */

@@ -15,12 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends the same requests through each entrance. The path of the rpc puts the id of the entity into the field {@code note}. */
-@Tag("quick")
 final class EntrancesIT {
     private static final EntityType<?, ?> JAR = Tills.of("Jar");
     private static final EntityType.Method DEPOSIT = JAR.methods().get(0);

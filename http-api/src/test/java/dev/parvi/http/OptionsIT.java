@@ -10,13 +10,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that each path allows exactly the methods that it lists. */
-@Tag("quick")
 class OptionsIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
 

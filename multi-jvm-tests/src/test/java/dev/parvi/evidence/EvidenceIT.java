@@ -14,7 +14,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
-@Tag("faults")
 class EvidenceIT {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
 
@@ -22,6 +21,7 @@ class EvidenceIT {
     Path folder;
 
     /** Uses a longer timeout than usual, so that a slow machine causes no error. */
+    @Tag("cluster")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed() throws Exception {
         var longTimeout = List.of("--set", "parvi.http.request-timeout=25s");
@@ -34,6 +34,7 @@ class EvidenceIT {
 
     /** Runs alone: the default request timeout is a deadline that nodes can miss if other clusters use the same processors. */
     @ResourceLock(Resources.GLOBAL)
+    @Tag("benchmark")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() throws Exception {
         try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {

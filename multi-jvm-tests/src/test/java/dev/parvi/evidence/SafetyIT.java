@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Tag("nightly")
 @Isolated("A drill uses all processors, so nodes of other tests could not start.")
+@Tag("nightly")
 class SafetyIT {
     private static final Duration DRILL = Duration.ofSeconds(48);
 

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that nodes of a long suite map the classes of the libraries and of the test into memory. */
+@Tag("testkits")
 class ArchivedClassesIT {
     private static final int ENOUGH_STARTS = 10;
 
     @TempDir
     Path folder;
 
-    @Tag("features")
     @Test
     void a_node_starts_from_an_archive_once_there_is_one() {
         for (var n = 0; n < ENOUGH_STARTS; n++) start("first" + n).close();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
         ownStore = true,
         settings = {"parvi.node.failure.acceptable-pause=10m", "parvi.node.consumers=off"})
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class AvailableReadsScenario {
     private static final int ACCOUNTS = 12;
     private static final String BALANCE = "{\"balance\":\"5\"}";

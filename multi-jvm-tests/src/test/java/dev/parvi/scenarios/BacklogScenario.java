@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A consumer has thousands of events to handle when the writes of its store begin to hang. Each event loads another account. */
 @NullMarked
-@Tag("features")
+@Tag("cluster")
 class BacklogScenario {
     private static final int TRANSFERS = 3_000;
     private static final int DELIVERIES_MAX = 64;

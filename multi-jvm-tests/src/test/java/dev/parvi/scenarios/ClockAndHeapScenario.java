@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code {A, B, C}} under load: a clock is wrong, a heap is full. */
+@Tag("cluster")
 final class ClockAndHeapScenario {
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     /** The exit code of a node whose heap is full. */
     private static final int OUT_OF_MEMORY = 3;
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 2, needs = Needs.CLOCK)
     void wrong_clocks_lose_nothing_and_refuse_nothing(TestCluster cluster) throws Exception {
@@ -49,7 +49,6 @@ final class ClockAndHeapScenario {
     }
 
     @Test
-    @Tag("faults")
     @ClusterTest
     void a_node_with_a_full_heap_exits_and_logs_the_reason(TestCluster cluster) throws Exception {
         try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {

@@ -39,10 +39,10 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Tests the cluster test kit with real nodes. */
 @Order(2) // One of the longest.
+@Tag("testkits")
 final class ClusterKitIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 3)
     void nodes_are_killed_terminated_and_started_again(TestCluster cluster) throws IOException {
@@ -68,7 +68,6 @@ final class ClusterKitIT {
                 .withMessage("there is no node D; there is A, B, C");
     }
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 3)
     void in_a_partition_the_majority_continues(TestCluster cluster) throws IOException {
@@ -84,7 +83,6 @@ final class ClusterKitIT {
     }
 
     /** Retries each command with its key until it is answered. A duplicate or missing effect would change the revisions. */
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 3)
     void a_link_may_flap(TestCluster cluster) throws IOException {
@@ -99,7 +97,6 @@ final class ClusterKitIT {
     }
 
     /** A node that does not own the entity needs a round trip to the other node. */
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 2)
     void packets_may_be_delayed_reordered_and_corrupted(TestCluster cluster) throws IOException {
@@ -122,7 +119,6 @@ final class ClusterKitIT {
                 .containsSubsequence("delay A -> B 200 to 250 ms", "corrupt B -> A 0.1", "heal");
     }
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 3)
     void a_node_may_starve(TestCluster cluster) throws IOException {
@@ -165,7 +161,6 @@ final class ClusterKitIT {
                 .until(() -> deposit(cluster, node, key), revision -> !revision.isEmpty());
     }
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 2, store = TestStore.CASSANDRA)
     void nodes_may_share_a_cassandra(TestCluster cluster) throws IOException {
@@ -176,7 +171,6 @@ final class ClusterKitIT {
         assertThat(depositWithRetries(cluster, "B", "k2")).isEqualTo("2");
     }
 
-    @Tag("faults")
     @Test
     @ClusterTest(nodes = 1, store = TestStore.POSTGRES)
     void store_faults_are_refused_on_a_shared_postgres(TestCluster cluster) throws IOException {
@@ -194,7 +188,6 @@ final class ClusterKitIT {
         return Files.readString(Path.of("/proc", "" + node.pid(), "cmdline"));
     }
 
-    @Tag("faults")
     @Test
     void a_store_of_its_own_may_stop_and_freeze_and_ends_with_the_cluster() {
         assumeTrue(TestStore.POSTGRES.missing().isEmpty(), TestStore.POSTGRES.missing());
@@ -202,7 +195,6 @@ final class ClusterKitIT {
         assertThat(WithStoreFaults.passwordFile.getParent()).doesNotExist();
     }
 
-    @Tag("faults")
     @Test
     void a_failure_shows_the_time_line_and_keeps_the_logs() throws IOException {
         var failure = failureOf(Failing.class);
@@ -213,7 +205,6 @@ final class ClusterKitIT {
         removeKept(timeLine);
     }
 
-    @Tag("faults")
     @Test
     void a_failed_start_reports_the_logs_of_the_nodes() throws IOException {
         var timeLine = Throwables.getStackTrace(failureOf(Misconfigured.class));
@@ -249,7 +240,6 @@ final class ClusterKitIT {
     }
 
     /** A killed test cannot stop its nodes. */
-    @Tag("faults")
     @Test
     void nodes_end_with_the_process_of_their_test(@TempDir Path folder) throws IOException {
         var command = JavaCommands.of(Starter.class);

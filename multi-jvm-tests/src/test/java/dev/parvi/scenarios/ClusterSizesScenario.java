@@ -27,8 +27,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * nodes, up to the system property {@code parvi.counts.nodes}.
  */
 @NullMarked
-@Tag("features")
 @Isolated("The messages and statements of all nodes in this JVM are counted together.")
+@Tag("features")
 final class ClusterSizesScenario {
     private static final int NODES_MAX = Integer.getInteger("parvi.counts.nodes", 6);
     private static final int COMMANDS_A_SECOND = 5;

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes start at once on a store whose nodes were all killed, and get too little processor time: one or two of them are always stopped, for up
  * to five seconds. Nodes that end are started again.
  */
-@Tag("faults")
 @Timeout(3_600)
 @NullMarked
+@Tag("nightly")
 class ColdStartScenario {
     private static final int STARTS = Integer.getInteger("parvi.scenario.cold-starts", 2);
     private static final String NAME = "_management._tcp.nodes.parvi.test";

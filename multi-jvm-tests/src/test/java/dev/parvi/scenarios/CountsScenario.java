@@ -39,8 +39,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Counts the work of a cluster on PostgreSQL, for the table in {@code docs/sizing.md}. The limits are the same for all numbers of nodes and
  * entities, which the system properties {@code parvi.counts.nodes} and {@code parvi.counts.entities} set.
  */
-@Tag("features")
 @Isolated("The messages of all nodes in this JVM are counted together.")
+@Tag("features")
 final class CountsScenario {
     private static final int NODES = Integer.getInteger("parvi.counts.nodes", 3);
     private static final int ENTITIES = Integer.getInteger("parvi.counts.entities", 10_000);

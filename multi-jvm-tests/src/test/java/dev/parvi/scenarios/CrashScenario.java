@@ -46,8 +46,8 @@ class CrashScenario {
     }
 
     /** The node holds the write lock that all nodes need, and is never resumed. */
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void a_node_frozen_inside_a_write_does_not_stop_the_others_for_long() throws Exception {
         try (var cluster = TestCluster.start(folder, 3, QuietNodes.ARGUMENTS);
                 var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Code blocks or fills the heap, and a process or consumer repeats it. The other entities are judged while the bug lasts. */
 @NullMarked
-@Tag("faults")
 final class DangerousCodeScenario {
     private static final Duration STEADY = Duration.ofSeconds(10);
     /** A node has 64 places for the deliveries of a consumer. */
@@ -32,6 +31,7 @@ final class DangerousCodeScenario {
     Path folder = Path.of("");
 
     /** The roster's appends are slowest on Cassandra, and must be stored before the heap is full. */
+    @Tag("cluster")
     @Test
     void a_command_that_fills_the_heap_ends_only_one_node() throws IOException {
         try (var site = new Site(TestStore.CASSANDRA, folder)) {
@@ -63,6 +63,7 @@ final class DangerousCodeScenario {
         }
     }
 
+    @Tag("nightly")
     @Test
     void a_single_node_survives_the_repetition_after_its_restart_and_ends_the_quarantine_by_itself()
             throws IOException {
@@ -89,6 +90,7 @@ final class DangerousCodeScenario {
         }
     }
 
+    @Tag("cluster")
     @Test
     void receivers_that_hang_delay_no_other_delivery_and_one_full_heap_is_not_repeated() throws IOException {
         try (var site = new Site(TestStore.SQLITE, folder)) {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Halts a node in the middle of a deletion. {@link DeletionLoad} deletes under load. */
-@Tag("faults")
 class DeletionScenario {
 
     @TempDir
@@ -36,11 +35,13 @@ class DeletionScenario {
         nodes.forEach(TestNode::close);
     }
 
+    @Tag("cluster")
     @Test
     void a_crash_between_tombstone_and_removal_brings_nothing_back() throws IOException {
         crashAt("deleteTo", 8);
     }
 
+    @Tag("nightly")
     @Test
     void a_crash_between_the_removal_of_events_and_of_snapshots_brings_nothing_back() throws IOException {
         crashAt("deleteSnapshots", 1);

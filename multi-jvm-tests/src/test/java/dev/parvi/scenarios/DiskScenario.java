@@ -34,9 +34,9 @@ final class DiskScenario {
 
     private final AtomicInteger keys = new AtomicInteger();
 
+    @Tag("cluster")
     @Test
     @ClusterTest(needs = Needs.DISK)
-    @Tag("faults")
     void a_power_loss_loses_nothing(TestCluster cluster) throws Exception {
         try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.losePower(), Fault.restart("A", "B", "C"));
@@ -57,8 +57,8 @@ final class DiskScenario {
     }
 
     /** The control: a store that does not sync loses acknowledged commands. */
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws Exception {
         var store = "unsynced:sqlite:" + TestCluster.dataIn(folder).resolve("parvi.db");
         try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK));
@@ -69,9 +69,9 @@ final class DiskScenario {
         }
     }
 
+    @Tag("cluster")
     @Test
     @ClusterTest(needs = Needs.DISK)
-    @Tag("faults")
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws Exception {
         try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
             slowDownAndFill(cluster);

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation from only a DNS name, as in a StatefulSet. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("features")
 final class DnsFormationIT {
     private static final String NAME = "_management._tcp.nodes.parvi.test";
     /** A node that may form a cluster alone does so before it has sent this many queries. */
@@ -52,6 +51,7 @@ final class DnsFormationIT {
         names.close();
     }
 
+    @Tag("cluster")
     @Test
     void nodes_that_start_at_once_form_one_cluster_and_again_after_all_have_died() throws IOException {
         for (var n = 0; n < 3; n++) list(nodes.add(3));
@@ -68,6 +68,7 @@ final class DnsFormationIT {
                 .isEqualTo("{\"balance\":\"1\"}");
     }
 
+    @Tag("features")
     @Test
     void one_of_three_nodes_forms_no_cluster_until_it_finds_another() throws IOException {
         list(nodes.add(3));
@@ -79,6 +80,7 @@ final class DnsFormationIT {
         nodes.awaitOneCluster();
     }
 
+    @Tag("features")
     @Test
     void a_majority_forms_the_cluster_and_later_nodes_join_it() {
         for (var n = 0; n < 2; n++) list(nodes.add(3));
@@ -88,6 +90,7 @@ final class DnsFormationIT {
     }
 
     /** In a pod, the name of a service is enough, because the resolver appends the search domains. */
+    @Tag("features")
     @Test
     void a_short_name_is_resolved_with_the_search_domains() {
         var shortly = new String[] {
@@ -98,6 +101,7 @@ final class DnsFormationIT {
         nodes.awaitOneCluster();
     }
 
+    @Tag("features")
     @Test
     void one_of_three_nodes_alone_forms_no_cluster() {
         list(nodes.add(3, "parvi.node.formation.give-up-after=15s"));
@@ -108,6 +112,7 @@ final class DnsFormationIT {
     }
 
     /** The control: only the required majority prevents one of three nodes from forming its own cluster. */
+    @Tag("features")
     @Test
     void a_node_that_requires_no_majority_forms_a_cluster_alone() throws IOException {
         list(nodes.add(3, "parvi.node.formation.required-contact-points=1"));

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code parvi drill} as a user does. {@code SafetyIT} runs the controls, in which it must find violations. */
 @Order(4)
+@Tag("testkits")
 class DrillScenario {
     @TempDir
     Path folder;
 
     /** With this seed, a kill and a restart fit into the short time. */
     @Test
-    @Tag("faults")
     void a_drill_runs_processes_and_writes_its_report() throws Exception {
         var drill = drill(
                 "--seed", "1", "--seconds", "19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
@@ -41,7 +41,6 @@ class DrillScenario {
     }
 
     @Test
-    @Tag("faults")
     void a_drill_awaits_the_end_of_a_full_heap_and_names_the_kinds_that_it_has_no_time_for() throws Exception {
         var drill = drill("--seed=42", "--seconds=27", "--nodes=1", "--type=account", "--only=heap", "--only=restore");
 
@@ -52,7 +51,6 @@ class DrillScenario {
 
     /** No fault fits into this time. */
     @Test
-    @Tag("faults")
     void a_node_that_crashes_without_a_fault_fails_the_drill_and_leaves_its_log() throws Exception {
         var process = start("--seed=1", "--seconds=10", "--nodes=1", "--type=account", "--only=restore");
         await().atMost(10, TimeUnit.MINUTES)

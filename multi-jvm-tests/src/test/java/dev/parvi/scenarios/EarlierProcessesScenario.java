@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Updates nodes of the last release one after the other, while {@linkplain TradeChecks trades} are under way. */
-@Tag("releases")
 class EarlierProcessesScenario {
     private static final String LAST_RELEASE = "parvi.earlier-release";
 
@@ -101,6 +100,7 @@ class EarlierProcessesScenario {
         update(TestStore.POSTGRES);
     }
 
+    @Tag("cluster")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_cassandra_keeps_money_and_keys() throws Exception {
@@ -139,6 +139,7 @@ class EarlierProcessesScenario {
                 + " steps, " + shared + " on both releases");
     }
 
+    @Tag("cluster")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void later_runs_keep_their_keys_through_an_update_and_a_rollback() throws Exception {

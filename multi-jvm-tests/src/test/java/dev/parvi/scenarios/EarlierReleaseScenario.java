@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
  * own, and its payer gets enough money for several withdrawals, so the balances show each step that was repeated or left out.
  * Further clients do not retry, and use the nodes that are ready. A webhook shows whether an event gets two keys.
  */
-@Tag("releases")
 @EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
 @NullMarked
+@Tag("cluster")
 class EarlierReleaseScenario {
     static final String FOLDER = "parvi.earlier-release";
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code {A, B, C}} with an injected problem: every node must diagnose it. */
-@Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ExplainScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
@@ -68,6 +67,7 @@ final class ExplainScenario {
         nodes.forEach(TestNode::close);
     }
 
+    @Tag("nightly")
     @Test
     @Order(1)
     void a_healthy_entity_has_no_findings() throws IOException {
@@ -82,6 +82,7 @@ final class ExplainScenario {
         assertThat(explain(nodes.get(0), "account/nobody")).doesNotContain("LIVE");
     }
 
+    @Tag("nightly")
     @Test
     @Order(2)
     void a_hot_entity() throws Exception {
@@ -99,6 +100,7 @@ final class ExplainScenario {
         }
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void a_blocking_handler() throws IOException {
@@ -107,6 +109,7 @@ final class ExplainScenario {
         finds("ledger/l", "slow-code", () -> TestNode.send("POST", url, "{\"amount\": 1}"));
     }
 
+    @Tag("nightly")
     @Test
     @Order(4)
     void a_slow_store() throws IOException {
@@ -115,6 +118,7 @@ final class ExplainScenario {
         finds("account/slowly-stored", "slow-store", () -> TestNode.send("POST", url, "{\"amount\": 1}"));
     }
 
+    @Tag("nightly")
     @Test
     @Order(5)
     void an_entity_that_cannot_be_read() throws IOException {
@@ -124,6 +128,7 @@ final class ExplainScenario {
         assertThat(explain(nodes.get(0), "account/damaged")).contains("revision 1 is missing");
     }
 
+    @Tag("cluster")
     @Test
     @Order(6)
     void a_shard_without_an_owner() throws IOException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a standby whose primary is lost finishes its processes, and that {@code parvi lost} lists what the clients miss. */
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class FailoverScenario {
     private static final int HAS_LOST = 6;
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @NullMarked
 @Isolated("The load uses all processors, so nodes of other tests could not start.")
-@Tag("faults")
 class FaultSeriesScenario {
     /** Too short for a removal. */
     private static final Duration PAUSE = Duration.ofSeconds(4);
@@ -53,6 +52,7 @@ class FaultSeriesScenario {
         each_workload_keeps_its_guarantees(TestStore.SQLITE);
     }
 
+    @Tag("cluster")
     @ParameterizedTest
     @EnumSource(names = {"POSTGRES", "CASSANDRA"})
     void each_workload_keeps_its_guarantees(TestStore kind) throws Exception {

@@ -87,8 +87,8 @@ class FreezeAndCutScenario {
         assertThat(evidence.refused()).as("the store stopped the stale owner").isPositive();
     }
 
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void on_three_cassandra_servers_nothing_is_lost() throws Exception {
         var contact = ring().contactPoint();
         var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/scenario";
@@ -100,8 +100,8 @@ class FreezeAndCutScenario {
     }
 
     /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void without_fencing_acknowledged_commands_are_lost() throws Exception {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite without fencing", CONTROL + file(), List.of()),
@@ -111,8 +111,8 @@ class FreezeAndCutScenario {
     }
 
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
-    @Test
     @Tag("nightly")
+    @Test
     void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws Exception {
         var evidence = untilShown(
                 tries -> {

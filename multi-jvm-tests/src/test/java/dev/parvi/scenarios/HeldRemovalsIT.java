@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests removals together with those who still need the data: a real backup that freezes or is killed, and a consumer that is reset. */
 @NullMarked
-@Tag("features")
 class HeldRemovalsIT {
     private static final String MARKER = "Elm-Street-13";
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
@@ -36,6 +35,7 @@ class HeldRemovalsIT {
         site.close();
     }
 
+    @Tag("cluster")
     @Test
     void an_erasure_waits_for_a_frozen_backup_and_goes_on_without_a_killed_one() throws Exception {
         var node = site.startNodesInThisJvm(1, Pockets.arguments(folder)).node("A");
@@ -56,6 +56,7 @@ class HeldRemovalsIT {
         awaitErased("profile/q");
     }
 
+    @Tag("features")
     @Test
     void a_reset_consumer_that_cannot_start_from_the_state_is_held() throws Exception {
         var arguments = new ArrayList<>(Pockets.arguments(folder));

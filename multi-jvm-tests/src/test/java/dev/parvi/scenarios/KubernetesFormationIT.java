@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("features")
 final class KubernetesFormationIT {
     private static final String LISTED = "Nodes listed by Kubernetes for app.kubernetes.io/instance=parvi: ";
 
@@ -43,6 +42,7 @@ final class KubernetesFormationIT {
         api.close();
     }
 
+    @Tag("cluster")
     @Test
     void pods_with_the_label_and_the_port_form_one_cluster() throws IOException {
         api.add("another-release", "other", "management", TestNode.freePort());
@@ -54,6 +54,7 @@ final class KubernetesFormationIT {
             assertThat(nodes.get(n).logged()).contains(LISTED).doesNotContain(LISTED + 3, LISTED + 4);
     }
 
+    @Tag("features")
     @Test
     void one_of_three_nodes_alone_forms_no_cluster() {
         list(nodes.add(3, "parvi.node.formation.give-up-after=20s"));
@@ -62,6 +63,7 @@ final class KubernetesFormationIT {
         assertThat(nodes.get(0).logged()).contains(LISTED + 1);
     }
 
+    @Tag("features")
     @Test
     void a_node_without_permission_to_list_pods_reports_it() {
         api.deny();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A frozen node resumes shortly before its removal. The leader hears from it in time, but the third node does not,
  * because it pauses for less than {@code acceptable-pause}.
  */
-@Tag("faults")
+@Tag("cluster")
 class LateReturnScenario {
     private static final Duration STABLE_AFTER = Duration.ofSeconds(10);
     private static final Duration BEFORE_DECISION = Duration.ofSeconds(3);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * until the new primary has used the lost transaction ids again. Each deposit opens an account, so the accounts show which events a copy has.
  */
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class LostTransactionsScenario {
     private static final int CLIENTS = 3;
     private static final int DEPOSITS = 30;

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roll A B C}: two releases of an application in one cluster. The second one adds a command, an event and two fields. */
 @Order(3)
-@Tag("releases")
 class MixedReleasesScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTITIES = 24;
@@ -82,6 +81,7 @@ class MixedReleasesScenario {
         jvm.close();
     }
 
+    @Tag("cluster")
     @Test
     void a_rolling_upgrade_under_load_loses_no_command() throws InterruptedException {
         for (var n = 0; n < 3; n++) nodes.add(start(first));
@@ -113,6 +113,7 @@ class MixedReleasesScenario {
     }
 
     /** The coordinator of the type runs on the oldest node, which an update replaces only after the new nodes are ready. */
+    @Tag("nightly")
     @Test
     void a_node_that_adds_a_type_is_ready_before_the_type_has_a_coordinator() throws Exception {
         // The samples are on the class path, so each release has their types.
@@ -129,6 +130,7 @@ class MixedReleasesScenario {
         await().atMost(WAIT_MAX).until(findings, text -> !text.contains("unserved-type"));
     }
 
+    @Tag("nightly")
     @Test
     void another_service_is_refused_but_a_release_may_change_its_name_or_its_types() throws IOException {
         var url = "sqlite:" + folder.resolve("library.db");
@@ -161,6 +163,7 @@ class MixedReleasesScenario {
     }
 
     /** A node that cannot read an event must not skip it. */
+    @Tag("cluster")
     @Test
     void an_event_of_the_newer_release_is_never_misread_by_the_older_one() throws IOException {
         nodes.add(start(first).awaitReady());

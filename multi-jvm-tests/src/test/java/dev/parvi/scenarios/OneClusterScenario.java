@@ -57,7 +57,7 @@ class OneClusterScenario {
         assertThat(balancesAfterTwoDeposits("")).containsExactly(101L, 101L);
     }
 
-    @Tag("features")
+    @Tag("cluster")
     @Test
     void without_a_common_roster_two_clusters_give_two_answers() {
         assertThat(balancesAfterTwoDeposits(CONTROL)).containsExactly(1L, 101L);
@@ -73,13 +73,13 @@ class OneClusterScenario {
         assertThat(NodeApi.of(nodes.get(1)).answer("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
     }
 
-    @Tag("faults")
+    @Tag("cluster")
     @Test
     void without_a_common_roster_a_replaced_cluster_answers() throws IOException {
         assertThat(answersAfterReplacement(CONTROL)).contains("{\"balance\":\"1\"}");
     }
 
-    @Tag("features")
+    @Tag("cluster")
     @Test
     void an_import_is_refused_while_a_node_runs() throws Exception {
         var bank = importUnderNode("", REFUSED);
@@ -88,7 +88,7 @@ class OneClusterScenario {
     }
 
     /** The node answers from its memory until it has read the generation that the import has begun. */
-    @Tag("features")
+    @Tag("cluster")
     @Test
     void without_a_common_roster_an_import_changes_the_entities_of_a_running_node() throws Exception {
         var bank = importUnderNode(CONTROL, 0);
@@ -98,7 +98,7 @@ class OneClusterScenario {
     }
 
     /** The roster of the copy lists the first node, which is alive, but uses the original. */
-    @Tag("features")
+    @Tag("cluster")
     @Test
     void a_node_on_a_copy_of_the_database_founds_a_cluster_of_its_own() throws SQLException {
         var original = NodeApi.of(start(""));

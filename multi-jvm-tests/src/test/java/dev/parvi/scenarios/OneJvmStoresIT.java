@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests nodes in this JVM with real database servers, whose drivers have their own threads. */
 @Order(4)
+@Tag("testkits")
 final class OneJvmStoresIT {
     @Test
     void on_postgres() {
@@ -24,7 +25,6 @@ final class OneJvmStoresIT {
     }
 
     @Test
-    @Tag("features")
     void on_cassandra() {
         assumeTrue(TestStore.CASSANDRA.missing().isEmpty(), TestStore.CASSANDRA.missing());
         assertThat(OneJvmIT.failuresOf(OnCassandra.class)).isEmpty();

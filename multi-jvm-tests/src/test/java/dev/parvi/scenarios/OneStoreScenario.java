@@ -161,7 +161,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("releases")
+    @Tag("cluster")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {
@@ -203,7 +203,7 @@ final class OneStoreScenario {
      * The foreign node does not join by itself, so the test makes it join through Pekko's JMX bean. No shard of the accounts is allocated before it
      * has joined, so it would get its share.
      */
-    @Tag("features")
+    @Tag("cluster")
     @Test
     void a_node_that_has_joined_with_a_clone_gets_no_work_and_is_removed() throws Exception {
         var own = stores.create("own");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
         store = TestStore.POSTGRES,
         needs = {Needs.CLOCK, Needs.NETWORK})
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class PausedReceiverScenario {
     private static final int TRANSFERS = 40;
 

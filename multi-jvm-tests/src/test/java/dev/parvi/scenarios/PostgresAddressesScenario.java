@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node reaches PostgreSQL by a name in a hosts file. The name's first address has no server. */
-@Tag("faults")
+@Tag("nightly")
 final class PostgresAddressesScenario {
     @TempDir
     Path folder;

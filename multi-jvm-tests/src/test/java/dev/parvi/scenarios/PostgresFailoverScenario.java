@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * repeat and extend a run.
  */
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class PostgresFailoverScenario {
     private static final long SEED = Long.getLong("parvi.failover.seed", new Random().nextInt(1_000_000));
     private static final int ROUNDS = Integer.getInteger("parvi.failover.rounds", 8);

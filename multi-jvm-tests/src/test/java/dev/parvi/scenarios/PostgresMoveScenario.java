@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the tables under running nodes, by the steps of the manual. A transfer ends only if its consumer gets each of its events from the feed. */
 @NullMarked
-@Tag("faults")
+@Tag("nightly")
 class PostgresMoveScenario {
     private static final String ROLE = "CREATE ROLE app LOGIN PASSWORD '" + PostgresServer.PASSWORD + "'";
     private static final String READ_ONLY = "ALTER ROLE app SET default_transaction_read_only = on";

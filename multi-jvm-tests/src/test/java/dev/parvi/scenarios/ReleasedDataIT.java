@@ -84,7 +84,7 @@ class ReleasedDataIT {
     }
 
     /** With the test above, this opens each archive. */
-    @Tag("releases")
+    @Tag("cluster")
     @ParameterizedTest
     @MethodSource("remainingArchives")
     void the_other_data_and_the_latest_copies_give_the_same_answers(Path archive) throws Exception {

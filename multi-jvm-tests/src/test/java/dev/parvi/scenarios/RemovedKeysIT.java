@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that keys without a time stay refused if a node is killed while it stores their digests, and in each copy of the store. */
 @NullMarked
-@Tag("features")
 class RemovedKeysIT {
     private static final int KEYS = 20_000;
     private static final int APPEND = 200;
@@ -42,6 +41,7 @@ class RemovedKeysIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
+    @Tag("cluster")
     @Test
     void on_sqlite_and_in_its_copies() throws Exception {
         try (var site = new Site(TestStore.SQLITE, folder.resolve("primary"));
@@ -69,6 +69,7 @@ class RemovedKeysIT {
         }
     }
 
+    @Tag("features")
     @Test
     void on_postgres() throws Exception {
         try (var site = new Site(TestStore.POSTGRES, folder)) {
@@ -76,6 +77,7 @@ class RemovedKeysIT {
         }
     }
 
+    @Tag("features")
     @Test
     void on_cassandra() throws Exception {
         try (var site = new Site(TestStore.CASSANDRA, folder)) {

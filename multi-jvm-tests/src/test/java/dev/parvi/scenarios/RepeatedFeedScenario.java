@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** On Cassandra, the change feed repeats the last event of an entity when another process loads it. */
 @ClusterTest(nodes = 1, store = TestStore.CASSANDRA)
 @NullMarked
-@Tag("faults")
+@Tag("cluster")
 class RepeatedFeedScenario {
     private static final String CONSUMER = "auction-steps";
 

@@ -33,14 +33,14 @@ class RepeatedRunScenario {
         run(TestStore.SQLITE);
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("faults")
     void on_postgres() throws Exception {
         run(TestStore.POSTGRES);
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("faults")
     void on_cassandra() throws Exception {
         run(TestStore.CASSANDRA);
     }

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that transfers, auctions and timers run to their end exactly once in every moment of a backup whose process was killed at random. */
-@Tag("features")
 @NullMarked
 class RestoreScenario {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -35,6 +34,7 @@ class RestoreScenario {
 
     private final Random random = new Random();
 
+    @Tag("cluster")
     @Test
     void four_moments_of_postgres_conserve_money() throws Exception {
         restoreMomentsOfPostgres(4, 2);
@@ -61,6 +61,7 @@ class RestoreScenario {
         for (var moment : moments.subList(1, count)) restoreInSqlite(moment, receipts);
     }
 
+    @Tag("features")
     @Test
     void three_moments_and_an_export_of_cassandra_conserve_money() throws Exception {
         var export = folder.resolve("export.parvi").toString();

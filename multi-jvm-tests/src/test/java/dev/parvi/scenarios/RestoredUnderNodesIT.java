@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a SQLite file with its own tools, and does not tell Parvi. */
 @NullMarked
-@Tag("features")
+@Tag("cluster")
 final class RestoredUnderNodesIT {
     private static final List<String> ACCOUNTS =
             IntStream.range(0, 8).mapToObj(n -> "a" + n).toList();

@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("features")
 class RetentionIT {
     private static final String MARKER = "Elm-Street-13";
 
@@ -71,6 +70,7 @@ class RetentionIT {
         site.close();
     }
 
+    @Tag("features")
     @Test
     @Order(1)
     void late_readers_and_retries_are_told_what_is_gone() throws IOException {
@@ -100,6 +100,7 @@ class RetentionIT {
         assertThat(get("/pocket/late")).contains("\"total\":7");
     }
 
+    @Tag("features")
     @Test
     @Order(2)
     void the_java_client_reports_an_expired_key_and_a_gap() {
@@ -126,6 +127,7 @@ class RetentionIT {
         }
     }
 
+    @Tag("features")
     @Test
     @Order(3)
     void an_idle_entity_expires_and_its_id_is_used_again() throws IOException {
@@ -151,6 +153,7 @@ class RetentionIT {
         assertThat(get("/visit?note=")).contains("\"id\":\"v\"");
     }
 
+    @Tag("features")
     @Test
     @Order(4)
     void a_backup_that_has_stopped_delays_the_removal_until_it_is_released() throws Exception {
@@ -183,6 +186,7 @@ class RetentionIT {
                 .contains("parvi_retention_delay_seconds{type=\"pocket\"}");
     }
 
+    @Tag("features")
     @Test
     @Order(5)
     void the_key_of_a_webhook_is_not_executed_again_after_a_removal_or_an_erasure() throws IOException {
@@ -202,6 +206,7 @@ class RetentionIT {
         }
     }
 
+    @Tag("features")
     @Test
     @Order(6)
     void a_deletion_removes_the_digests_of_clients_but_a_receiver_still_learns_of_its_command() throws IOException {
@@ -225,6 +230,7 @@ class RetentionIT {
     }
 
     /** It stops the node. */
+    @Tag("cluster")
     @Test
     @Order(7)
     void after_an_erasure_the_marker_is_nowhere_and_nothing_is_executed_again() throws Exception {
@@ -264,6 +270,7 @@ class RetentionIT {
                 .isFalse();
     }
 
+    @Tag("features")
     @Test
     @Order(7)
     void only_a_restored_store_removes_nothing_while_it_is_paused() throws Exception {

@@ -55,8 +55,8 @@ final class RisksIT {
                         .contains("parvi_risk{name=\"no-backup\"} 1", "parvi_risk{name=\"few-nodes\"} 0"));
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("faults")
     void a_deployment_that_follows_the_manual_has_none_until_it_departs_from_it(@TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
         try (var primary = PostgresServer.startNew();
@@ -123,8 +123,8 @@ final class RisksIT {
         }
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("faults")
     void a_backup_beside_the_embedded_store_shares_its_disk(@TempDir Path folder) {
         try (var cluster =
                 TestCluster.startInOneJvm(folder, 1, List.of("--set", "parvi.backup.to=" + folder.resolve("backup")))) {

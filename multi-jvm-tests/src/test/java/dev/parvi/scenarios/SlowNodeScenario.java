@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** One of three nodes is slow or paused. The accounts are new, so their shards must be allocated while it is. */
 @NullMarked
-@Tag("faults")
 class SlowNodeScenario {
     private static final String QUIET = "parvi.node.consumers=off";
     private static final String PAUSE = "parvi.node.failure.acceptable-pause=5s";
@@ -27,6 +26,7 @@ class SlowNodeScenario {
     private static final int REMOVED = 5;
 
     /** Heartbeats that are all delayed by the same time do not make a node unreachable, so the delay grows in steps that they tolerate. */
+    @Tag("cluster")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -50,6 +50,7 @@ class SlowNodeScenario {
                         assertThat(node.logged()).containsAnyOf("it answers later than", "too slow, or loses packets"));
     }
 
+    @Tag("cluster")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -63,6 +64,7 @@ class SlowNodeScenario {
         assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
     }
 
+    @Tag("nightly")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -79,6 +81,7 @@ class SlowNodeScenario {
     }
 
     /** The control: with a limit that the slow node always misses, the coordinator is blocked. */
+    @Tag("nightly")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -105,6 +108,7 @@ class SlowNodeScenario {
     }
 
     /** The accept queue of the paused node fills, which must not look like a lost machine. */
+    @Tag("nightly")
     @Test
     @ClusterTest(settings = {QUIET, "parvi.node.failure.stable-after=90s"})
     void a_paused_node_gets_all_of_its_time(TestCluster cluster) throws IOException {
@@ -118,6 +122,7 @@ class SlowNodeScenario {
     }
 
     /** Both pauses are within the first 30 seconds of the member, and much longer than the five seconds that a silent node has. */
+    @Tag("nightly")
     @Test
     @ClusterTest(settings = QUIET)
     void a_new_member_may_be_silent_until_it_has_started(TestCluster cluster) throws IOException {

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Faults of one node or link, under load. Each is judged while it lasts, and the ledger at the end. */
 @NullMarked
-@Tag("faults")
 final class StayingUpScenario {
     private static final int CLIENTS = 3;
     private static final int ENTITIES = 30;
@@ -46,6 +45,7 @@ final class StayingUpScenario {
                 "parvi.node.failure.stable-after", "6s");
     }
 
+    @Tag("cluster")
     @Test
     @ClusterTest(store = TestStore.POSTGRES, needs = Needs.STORE_LINKS)
     void on_postgres_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws Exception {
@@ -57,6 +57,7 @@ final class StayingUpScenario {
         });
     }
 
+    @Tag("nightly")
     @Test
     @ClusterTest(store = TestStore.CASSANDRA, needs = Needs.STORE_LINKS)
     void on_cassandra_a_fault_costs_only_a_node_that_has_it(TestCluster cluster) throws Exception {
@@ -66,6 +67,7 @@ final class StayingUpScenario {
         });
     }
 
+    @Tag("nightly")
     @Test
     @ClusterTest(nodes = 5, store = TestStore.POSTGRES, needs = Needs.NETWORK)
     void of_five_nodes_the_one_that_loses_packets_goes(TestCluster cluster) throws Exception {
@@ -80,6 +82,7 @@ final class StayingUpScenario {
     }
 
     /** On SQLite the frozen node may hold the lock of the file, so that the other cannot evict it, and kills it. */
+    @Tag("cluster")
     @Test
     @ClusterTest(nodes = 2)
     void of_two_nodes_the_healthy_one_survives_although_it_has_the_higher_address(TestCluster cluster)

@@ -30,23 +30,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a move to another kind of store under load loses nothing and repeats nothing, although an old node is frozen across it. */
 @NullMarked
-@Tag("features")
 class SwitchoverScenario {
     private static final int UNANSWERED = 0;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
+    @Tag("cluster")
     @Test
     void from_sqlite_to_postgres() throws Exception {
         switchOver(TestStore.SQLITE, TestStore.POSTGRES);
     }
 
+    @Tag("features")
     @Test
     void from_postgres_to_cassandra() throws Exception {
         switchOver(TestStore.POSTGRES, TestStore.CASSANDRA);
     }
 
+    @Tag("features")
     @Test
     void from_cassandra_to_sqlite() throws Exception {
         switchOver(TestStore.CASSANDRA, TestStore.SQLITE);

@@ -32,15 +32,15 @@ final class TimelineIT {
         aRideHasItsStep(cluster.node("A"));
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.POSTGRES)
     void on_postgres(TestCluster cluster) throws IOException {
         follow(cluster.node("A"));
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA)
     void on_cassandra(TestCluster cluster) throws IOException {
         follow(cluster.node("A"));

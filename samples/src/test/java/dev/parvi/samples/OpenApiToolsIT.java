@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the OpenAPI document of a real node with other tools: a generated client compiles and works, and linters report no errors. */
-@Tag("features")
 @Timeout(1500)
+@Tag("features")
 final class OpenApiToolsIT {
     private static final String REDOCLY = "@redocly/cli@2.77.0";
     /** The folder into which Maven copies the generator and the libraries of its clients. */

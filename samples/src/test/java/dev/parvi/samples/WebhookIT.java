@@ -141,9 +141,9 @@ final class WebhookIT {
         assertThat(received.get(received.size() - 1).isSignedWith(NEW_SECRET)).isTrue();
     }
 
+    @Tag("features")
     @Test
     @ClusterTest(nodes = 1)
-    @Tag("features")
     void the_commands_of_a_receiver_keep_their_outcomes_after_a_kill(TestCluster cluster) throws IOException {
         status = request -> 500;
         post(cluster, "/account/payer/deposit", "{\"amount\":5}");
@@ -187,9 +187,9 @@ final class WebhookIT {
         assertThat(deletion.getData()).isNull();
     }
 
+    @Tag("features")
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
-    @Tag("features")
     void after_a_purge_a_receiver_learns_which_of_its_commands_were_executed(TestCluster cluster) throws IOException {
         post(cluster, "/account/viewer/deposit", "{\"amount\":5}");
         await().atMost(WAIT_MAX).until(() -> !received.isEmpty());

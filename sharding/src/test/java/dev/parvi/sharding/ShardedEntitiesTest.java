@@ -23,9 +23,11 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests all of sharding in a single-node cluster. */
+@Tag("unit")
 class ShardedEntitiesTest {
     private static final ActorSystem SYSTEM = LedgerNodes.system("""
             pekko.cluster.sharding.passivation.default-idle-strategy.idle-entity.interval = 100ms

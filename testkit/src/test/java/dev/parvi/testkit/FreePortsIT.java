@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("testkits")
 final class FreePortsIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -13,8 +13,10 @@ import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.shop.WalletEntity;
 import dev.parvi.testkit.simulation.application.Surroundings;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("unit")
 final class SimulationTest {
     /** Enough to find each of the {@link BrokenVariantsTest broken variants}. */
     static final int SEEDS = 150;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("benchmark")
 class ClusterBenchIT {
     @TempDir
     Path folder;

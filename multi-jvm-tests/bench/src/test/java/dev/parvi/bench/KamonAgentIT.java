@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node works with Kamon's agent, that the agent provides its metrics, and that a broken agent does no harm. */
-@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("features")
 class KamonAgentIT {
     private static final Path HOME = Path.of(System.getProperty("java.home"));
     private static final List<String> PERMISSIONS =

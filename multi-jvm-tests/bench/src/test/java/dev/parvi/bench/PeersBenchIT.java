@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that all products that are installed accept the requests. Does not compare them. */
-@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("benchmark")
 class PeersBenchIT {
     @Test
     void a_short_run_measures_each_product_and_no_request_fails(@TempDir Path folder) throws IOException {

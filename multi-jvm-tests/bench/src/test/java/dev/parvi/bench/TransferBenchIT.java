@@ -20,8 +20,8 @@ class TransferBenchIT {
     @TempDir
     Path folder;
 
-    @Test
     @Tag("features")
+    @Test
     void a_process_and_the_sample_transfer_take_no_more_work_than_the_manual_says() throws IOException {
         var figures = run("--count", "--peers=process,consumer");
 
@@ -30,8 +30,8 @@ class TransferBenchIT {
         assertThat(Figures.of("round trips", figures)[1]).isLessThanOrEqualTo(18);
     }
 
-    @Test
     @Tag("benchmark")
+    @Test
     void a_short_run_measures_the_other_products_and_finds_the_right_balances() throws IOException {
         var figures = run("--peers=dbos,restate", "--warm-seconds=1", "--seconds=1", "--turns=1");
 

@@ -136,8 +136,8 @@ final class ClientsIT {
         }
     }
 
+    @Tag("console")
     @Test
-    @Tag("features")
     void a_page_has_one_stream_and_is_current_after_a_rolling_restart(@TempDir Path data) throws Exception {
         var pages = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         pages.createContext("/", ClientsIT::serve);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the console with a real Chromium and a real node. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("features")
+@Tag("console")
 final class ConsoleIT {
     private static final int BYTES_MAX = 200_000;
     private static final List<String> PAGES = List.of(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a page in a real Chromium that follows an entity. An {@code EventSource} never reconnects after a status other than 200. */
-@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("console")
 final class EventSourceIT {
     /** A closed stream counts until two heartbeats have been sent. With the default, that is as long as the page waits. */
     private static final String HEARTBEAT = "parvi.http.streams.heartbeat=1s";

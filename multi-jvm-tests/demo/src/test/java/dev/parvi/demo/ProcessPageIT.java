@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Looks at processes in a real Chromium. */
 @Timeout(TEST_SECONDS_MAX)
-@Tag("features")
+@Tag("console")
 final class ProcessPageIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 

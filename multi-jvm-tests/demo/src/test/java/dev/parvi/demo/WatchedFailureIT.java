@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the console while nodes fail. */
-@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("console")
 final class WatchedFailureIT {
     private static final int ENTITIES = 60;
 

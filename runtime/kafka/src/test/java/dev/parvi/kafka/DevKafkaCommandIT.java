@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("kafka")
 class DevKafkaCommandIT {
     private static final Pattern BROKER = Pattern.compile("Kafka  pid (\\d+)  127\\.0\\.0\\.1:\\d+");
 
@@ -35,7 +36,6 @@ class DevKafkaCommandIT {
         assertThat(broker.isAlive()).isFalse();
     }
 
-    @Tag("servers")
     @Test
     void a_broker_ends_if_the_command_is_killed() throws IOException {
         var killed = start();

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each record of a real broker takes effect, becomes a dead letter, or is reported, whatever happens to its topic and its neighbours. */
-@Tag("servers")
+@Tag("kafka")
 final class EachRecordIT {
     private static final String LATEST = "client.auto.offset.reset = latest";
     private static KafkaServer broker;

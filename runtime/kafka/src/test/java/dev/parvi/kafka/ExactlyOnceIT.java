@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a node that writes the same events to two topics, one of them without {@code exactly-once}, until that one has repeated events. */
+@Tag("kafka")
 class ExactlyOnceIT {
     private static final int DRIVERS = 1_000;
     private static final int KILLS_MAX = 10;
@@ -31,7 +32,6 @@ class ExactlyOnceIT {
         killNodes(List.of());
     }
 
-    @Tag("servers")
     @Test
     void each_event_is_in_the_topic_once_on_postgres_too() {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills, freezes and stops nodes and the broker while records become commands, and their events become records. Each record has an amount of its
  * own, by which its effects are counted. {@code -Dparvi.kafka.fault-seconds=1200} makes it longer.
  */
-@Tag("servers")
+@Tag("kafka")
 class KafkaFaultIT {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("parvi.kafka.fault-seconds", 60));
     private static final Duration CONTROL_TIME = Duration.ofMinutes(1);

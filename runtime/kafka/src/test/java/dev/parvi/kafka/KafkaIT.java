@@ -1,6 +1,5 @@
 package dev.parvi.kafka;
 
-import dev.parvi.entity.Settings;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.workers.TransactionalConsumer;
 import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.node.ParviNode;
@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests the settings of the sample and of the documentation with a real broker. The node uses TLS and a login, and other programs do not. */
+@Tag("kafka")
 class KafkaIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String PASSWORD = "correct";
@@ -348,7 +349,6 @@ class KafkaIT {
         close(connection);
     }
 
-    @Tag("servers")
     @Test
     void busy_members_stay_in_their_group_when_others_join() {
         topics.create("busy");
@@ -418,7 +418,11 @@ class KafkaIT {
         root.addAppender(log);
         log.start();
         var connection = new KafkaConnector()
-                .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of())
+                .of(
+                        address.withFallback(config),
+                        HttpSettings.from(config),
+                        List.of(new Driver(Settings.of(Map.of()))),
+                        Map.of())
                 .orElseThrow();
         try {
             connection.start(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The broker, its name, its login and its topics fail and return while three nodes join and leave. The first node is never restarted. The nodes
  * resolve names with a hosts file.
  */
-@Tag("servers")
+@Tag("kafka")
 class KafkaOutageIT {
     private static final Duration SOON = Duration.ofMinutes(6);
     private static final String NAME = "broker.invalid";

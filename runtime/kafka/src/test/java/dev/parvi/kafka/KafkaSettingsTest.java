@@ -1,10 +1,10 @@
 package dev.parvi.kafka;
 
-import dev.parvi.entity.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.samples.rides.Driver;
 import java.util.List;
@@ -52,7 +52,8 @@ class KafkaSettingsTest {
     @Test
     void nothing_is_connected_without_topics() {
         var config = ConfigFactory.load();
-        assertThat(new KafkaConnector().of(config, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of()))
+        assertThat(new KafkaConnector()
+                        .of(config, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of()))
                 .isEmpty();
     }
 
@@ -62,6 +63,10 @@ class KafkaSettingsTest {
                         "parvi.kafka { servers = \"localhost:9092\"" + ", out = [{topic = other, entity = driver}] }"))
                 .withFallback(ConfigFactory.load())
                 .resolve();
-        new KafkaConnection(KafkaSettings.from(config), HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
+        new KafkaConnection(
+                KafkaSettings.from(config),
+                HttpSettings.from(config),
+                List.of(new Driver(Settings.of(Map.of()))),
+                Map.of());
     }
 }

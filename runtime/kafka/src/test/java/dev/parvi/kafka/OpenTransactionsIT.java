@@ -1,6 +1,5 @@
 package dev.parvi.kafka;
 
-import dev.parvi.entity.Settings;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.workers.TransactionalConsumer;
+import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.TopicMark;
 import dev.parvi.samples.rides.Driver;
@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a broker during transactions, and makes it forget them. */
+@Tag("kafka")
 class OpenTransactionsIT {
     private static final String TOPIC = "rides";
 
     @TempDir
     Path folder;
 
-    @Tag("servers")
     @Test
     void a_worker_ends_its_own_forgotten_transaction_and_no_other() throws IOException {
         try (var broker = KafkaServer.start(folder, 0);
@@ -56,7 +56,8 @@ class OpenTransactionsIT {
             topics.send(TOPIC, 1, "behind the other");
             assertThat(topics.read(TOPIC)).isEmpty();
 
-            var connection = new KafkaConnection(settings, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
+            var connection = new KafkaConnection(
+                    settings, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
             try (var session =
                     TransactionalConsumer.begin(connection.consumers().get(0), "1")) {
                 session.resume(TopicMark.getDefaultInstance());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies an older SQLite file back while the topics and the consumer group stay as they are. */
-@Tag("servers")
+@Tag("kafka")
 class RestoredStoreIT {
     private static final long GENERATION = 500_000;
     private static final long SECOND = ShownRevision.of(2, GENERATION).value();

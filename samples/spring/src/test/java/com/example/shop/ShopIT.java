@@ -77,8 +77,8 @@ final class ShopIT {
         }
     }
 
-    @Test
     @Tag("features")
+    @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM")
     void each_purchase_is_charged_once_across_a_stop() throws Exception {
         try (var shop = start(Releases.SECOND)) {

@@ -1,6 +1,5 @@
 package dev.parvi.samples.rides;
 
-import dev.parvi.entity.Settings;
 import static dev.parvi.entity.Rejection.Code.FAILED_PRECONDITION;
 import static dev.parvi.entity.Rejection.Code.INVALID_ARGUMENT;
 
@@ -8,6 +7,7 @@ import com.google.protobuf.Timestamp;
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.ReadEffect;
+import dev.parvi.entity.Settings;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -12,9 +12,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each deposit counts once if a node is killed in the meantime. Runs in one JVM within seconds. */
+@Tag("testkits")
 final class DepositsInOneJvmIT {
     private static final int DEPOSITS = 200;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills nodes with {@code kill -9} during deposits. No caller gets an error, and each deposit counts once. */
 @Timeout(TEST_SECONDS_MAX)
+@Tag("testkits")
 final class DepositsScenario {
     private static final int CALLERS = 16;
 
@@ -47,7 +48,6 @@ final class DepositsScenario {
         nodes.forEach(TestNode::close);
     }
 
-    @Tag("faults")
     @Test
     void each_deposit_counts_once_though_nodes_are_killed() throws InterruptedException, ExecutionException {
         for (var n = 0; n < 2; n++) nodes.add(TestNode.start(data));

@@ -31,15 +31,15 @@ final class NewConsumerIT {
         assertOnlyNewEvents(cluster);
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, settings = PAUSED, store = TestStore.POSTGRES)
     void it_begins_when_its_first_node_is_ready_on_postgres(TestCluster cluster) throws Exception {
         assertOnlyNewEvents(cluster);
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, settings = PAUSED, store = TestStore.CASSANDRA)
     void it_begins_when_its_first_node_is_ready_on_cassandra(TestCluster cluster) throws Exception {
         assertOnlyNewEvents(cluster);

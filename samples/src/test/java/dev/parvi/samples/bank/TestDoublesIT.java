@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a cluster gets instances and settings from its test. */
+@Tag("testkits")
 final class TestDoublesIT {
     private final List<String> mailed = new CopyOnWriteArrayList<>();
 

@@ -36,15 +36,15 @@ final class WorkerHandoverIT {
         assertDeliveredOnce(cluster);
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.POSTGRES)
     void a_join_and_a_stop_repeat_no_event_on_postgres(TestCluster cluster) throws Exception {
         assertDeliveredOnce(cluster);
     }
 
-    @Test
     @Tag("features")
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA)
     void a_join_and_a_stop_repeat_no_event_on_cassandra(TestCluster cluster) throws Exception {
         assertDeliveredOnce(cluster);

@@ -20,10 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the commands of docs/restore.md in their order, with a payment provider and an SQL read model. */
-@Tag("features")
+@Tag("cluster")
 final class RestorePageIT {
     private static final Pattern BLOCK =
             Pattern.compile("^# \\d+\\. [^\n]*\n(.*?)^(?:$|```)", Pattern.DOTALL | Pattern.MULTILINE);
@@ -45,7 +44,8 @@ final class RestorePageIT {
         var operator = new Operator(folder);
         var fares = new Fares(folder.resolve("report.db"));
         try (var payments = new PaymentService(0)) {
-            var provider = "payments { url = \"%s\", token = %s }%nrides.offer = %s%n".formatted(payments.url(), PaymentService.TOKEN, Trips.LONG_OFFER);
+            var provider = "payments { url = \"%s\", token = %s }%nrides.offer = %s%n"
+                    .formatted(payments.url(), PaymentService.TOKEN, Trips.LONG_OFFER);
             Files.writeString(folder.resolve("old.conf"), provider);
             Files.writeString(
                     folder.resolve("parvi.conf"),

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Records rides with a backup, kills their node, and restores random moments. Clients repeat what {@code parvi lost} lists, and the provider must
  * have charged each ride once. Nodes do not start paused, so timers and consumers race with the clients.
  */
-@Tag("features")
 final class RestoredRidesIT {
     private static final long SEED = Long.getLong("parvi.seed", 65);
     private static final String STORE = "parvi.persistence.store";
@@ -49,6 +48,7 @@ final class RestoredRidesIT {
         payments.close();
     }
 
+    @Tag("features")
     @Test
     void each_ride_is_charged_once_after_a_restore() throws Exception {
         restore(1, 4, name -> "sqlite:" + folder.resolve(name + ".db"));
@@ -60,6 +60,7 @@ final class RestoredRidesIT {
         restore(17, 20, name -> "sqlite:" + folder.resolve(name + ".db"));
     }
 
+    @Tag("features")
     @Test
     void each_ride_is_charged_once_at_three_moments_on_cassandra() throws Exception {
         assumeTrue(TestStore.CASSANDRA.missing().isEmpty(), TestStore.CASSANDRA.missing());

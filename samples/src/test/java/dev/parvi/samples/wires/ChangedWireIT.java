@@ -647,8 +647,8 @@ final class ChangedWireIT {
         backlog.forEach(ChangedWireIT::end);
     }
 
-    @Test
     @Tag("features")
+    @Test
     void a_function_that_never_returns_is_held_and_can_be_cancelled() {
         var never = new Semaphore(0);
         begin("endless", process -> {

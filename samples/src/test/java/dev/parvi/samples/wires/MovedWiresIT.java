@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the shards of processes while their steps run. */
-@Tag("features")
 @Timeout(TEST_SECONDS_MAX)
+@Tag("cluster")
 final class MovedWiresIT {
     private static final String REQUEST = "{\"from\":\"a\",\"to\":\"b\",\"amount\":\"1\"}";
 

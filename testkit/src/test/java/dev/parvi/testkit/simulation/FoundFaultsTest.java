@@ -26,9 +26,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repeats the faults that the simulation has found, by scripts: a seed means something else after each change. Its built-in checks judge them. */
+@Tag("unit")
 final class FoundFaultsTest {
     private static final int SEEDS = 40;
     private static final Payment PAYMENT =

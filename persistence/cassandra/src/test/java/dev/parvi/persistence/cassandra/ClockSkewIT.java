@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clocks are skewed as much but differently, use each of them as the coordinator in turn. No acknowledged write may
  * depend on a clock.
  */
-@Tag("servers")
+@Tag("nightly")
 final class ClockSkewIT extends ClockSkewConformance {
     private static final int RIGHT = 0;
     private static final int AHEAD = 1;

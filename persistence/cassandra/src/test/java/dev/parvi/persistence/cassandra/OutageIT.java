@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a cluster that freezes or dies under load: acknowledged events exist exactly once, and service resumes soon.
  */
 @Order(1) // The slowest class starts first, so that it does not run alone at the end.
-@Tag("servers")
 final class OutageIT {
     private static final int WRITERS = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -44,6 +43,7 @@ final class OutageIT {
      * The server syncs its log before it responds. Otherwise, a single server that is killed loses what it acknowledged
      * in the last tenth of a second.
      */
+    @Tag("nightly")
     @Test
     void a_single_node_that_freezes_and_dies_loses_nothing() throws InterruptedException {
         var synced = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
@@ -77,6 +77,7 @@ final class OutageIT {
         }
     }
 
+    @Tag("cluster")
     @Test
     void one_of_three_nodes_may_die_without_a_failed_append() throws InterruptedException {
         try (var servers = CassandraServers.start(3, folder, progress -> {})) {

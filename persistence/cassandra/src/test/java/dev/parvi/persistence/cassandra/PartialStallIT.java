@@ -26,8 +26,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Freezes one of three nodes, then all, under a steady load and with production settings. One frozen node causes no
  * failures. While all are frozen, callers are refused in time and no requests pile up. Nothing is lost.
  */
-@Tag("servers")
 @Isolated("it measures latency, heap and threads")
+@Tag("nightly")
 final class PartialStallIT {
     private static final int CLIENTS = 16;
     private static final int ENTITIES_OF_EACH = 7;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Parvi uses one server in the east. Without the two servers in the west, there is no quorum across both datacenters.
  */
-@Tag("servers")
+@Tag("nightly")
 final class TwoDatacentersIT {
     private static final List<String> DATACENTERS = List.of("east", "west", "west");
 

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the cursors after a failover or a restore that loses transactions, whose ids the server then uses again. */
-@Tag("servers")
 final class AsynchronousStandbyIT {
     /** Readers of one type share their queries, and the others do not. */
     private static final List<String> PREFIXES = List.of("t/", "t");
@@ -39,6 +38,7 @@ final class AsynchronousStandbyIT {
     }
 
     /** Both standbys get the second timeline. No store is connected while they are promoted. */
+    @Tag("cluster")
     @Test
     void only_lost_cursors_are_refused_on_two_standbys_that_are_promoted_in_turn() throws SQLException {
         append(first, "t/old");
@@ -72,6 +72,7 @@ final class AsynchronousStandbyIT {
         }
     }
 
+    @Tag("nightly")
     @Test
     void a_cursor_is_refused_if_only_a_transaction_before_its_last_one_is_lost() throws SQLException {
         get(first.nameCursors());
@@ -99,6 +100,7 @@ final class AsynchronousStandbyIT {
         assertThat(after(store, "t/", kept)).containsExactly("t/fast", "t/slow");
     }
 
+    @Tag("nightly")
     @Test
     void a_restart_keeps_all_cursors_and_an_older_dump_on_the_same_server_does_not(@TempDir Path folder)
             throws SQLException {

@@ -113,8 +113,8 @@ final class PostgresFeedIT {
         assertThat(strict.revisions("a")).containsExactly(2L);
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("servers")
     void the_end_is_refused_if_a_transaction_stays_open() throws SQLException {
         execute(foreignConnection(), "INSERT INTO entity(id, head) VALUES ('slow', 0)");
         client.append("a", 0, "w", "one");

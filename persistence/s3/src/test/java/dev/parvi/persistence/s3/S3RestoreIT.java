@@ -67,7 +67,7 @@ class S3RestoreIT {
         }
     }
 
-    @Tag("servers")
+    @Tag("nightly")
     @Test
     void small_files_are_merged_in_a_bucket(@TempDir Path folder) throws IOException {
         try (var server = SeaweedServer.start(folder);

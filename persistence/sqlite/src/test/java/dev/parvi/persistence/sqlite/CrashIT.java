@@ -34,8 +34,8 @@ final class CrashIT {
         killAtAnyMoment(10);
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("servers")
     void every_acknowledged_revision_survives_hundreds_of_kills() throws Exception {
         killAtAnyMoment(200);
     }

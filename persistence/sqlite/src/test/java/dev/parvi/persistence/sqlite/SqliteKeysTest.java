@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that no idempotency key is lost between batches, writers and versions of the schema. The key of each event is its revision. */
+@Tag("unit")
 final class SqliteKeysTest {
     @TempDir
     Path folder = Path.of("");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the page "From Akka or Pekko" with a shop on the JDBC plugin, under load. Orders and expiries are judged outside Parvi. */
-@Tag("releases")
+@Tag("import")
 final class CartMoveScenario {
     private static final int CARTS = 300;
     private static final Duration WAIT = Duration.ofMinutes(3);

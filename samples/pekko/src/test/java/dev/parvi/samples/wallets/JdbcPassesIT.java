@@ -36,6 +36,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests passes over a journal that the JDBC plugin has written. The tests share it, and each has its own ids. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("import")
 final class JdbcPassesIT {
     private static final String COLUMNS =
             "persistence_id, sequence_number, writer, write_timestamp, event_ser_id, event_ser_manifest, event_payload";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the page "From Akka or Pekko" with an application under load. */
-@Tag("releases")
+@Tag("import")
 final class MigrationScenario {
     private static final int WALLETS = 60;
     private static final int EVENTS_MAX = 50_000;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the unchanged actors of the Pekko application on Parvi's journal. */
-@Tag("integration")
+@Tag("import")
 final class OwnActorsIT {
     private static final OldWallet.Event CENT = new OldWallet.Credited(1, "card");
 
@@ -26,7 +26,6 @@ final class OwnActorsIT {
     }
 
     @Test
-    @Tag("releases")
     void the_same_holds_on_cassandra() {
         try (var servers = CassandraServers.start(1, folder, progress -> {})) {
             check("cassandra://" + OldApplication.addressOf(servers) + "/wallets");

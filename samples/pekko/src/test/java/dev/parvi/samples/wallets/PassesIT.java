@@ -46,8 +46,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what can happen between two passes, and the mistakes of mappings. The tests share a journal, in which each has its own ids. */
-@Tag("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("import")
 final class PassesIT {
     private CassandraServers servers;
     private OldApplication old;

@@ -37,7 +37,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the sample on real nodes, kills them, and judges it at the provider. It prints the times, which depend on the machine. */
-@Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(1_800)
 final class BillingScenario {
@@ -57,6 +56,7 @@ final class BillingScenario {
         provider.close();
     }
 
+    @Tag("cluster")
     @Test
     void a_rush_of_renewals_keeps_the_limit_and_charges_each_card_once() {
         rush(nodesOn(TestStore.SQLITE), 800, 20);
@@ -161,6 +161,7 @@ final class BillingScenario {
                 .orElseThrow();
     }
 
+    @Tag("nightly")
     @Test
     void long_steps_run_once_while_a_node_joins_and_continue_from_their_progress_after_a_kill() {
         export(72);

@@ -13,10 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a process with full CPU load in a control group. */
+@Tag("testkits")
 final class CpuQuotaIT {
     private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
     private static final String MINE = "parvi-" + ProcessHandle.current().pid() + '-';

@@ -17,10 +17,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests files on a real file system, including a failing disk. */
+@Tag("testkits")
 final class DiskMountIT {
     private static final int BLOCK = 4_096;
 

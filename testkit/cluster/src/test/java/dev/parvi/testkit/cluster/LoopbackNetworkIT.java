@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests connections between addresses through the kernel. */
 @ResourceLock("the firewall rules of this process")
+@Tag("testkits")
 final class LoopbackNetworkIT {
     private static final int TIMEOUT_MILLIS = 60_000;
     /** On loopback, packets arrive at once or not at all. */

@@ -6,11 +6,13 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Tests a machine without the required programs, with a process that cannot find them. */
+@Tag("testkits")
 final class MissingToolsIT {
     @Test
     void a_test_with_missing_tools_is_skipped_with_the_reason(@TempDir Path nothing) throws IOException {

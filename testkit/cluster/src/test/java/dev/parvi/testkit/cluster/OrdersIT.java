@@ -12,10 +12,12 @@ import dev.parvi.testkit.cassandra.Cassandra;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An example of a test by a user. */
+@Tag("testkits")
 final class OrdersIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -27,11 +27,13 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests sockets between addresses whose packets are delayed and modified. */
 @ResourceLock("the firewall rules of this process")
+@Tag("testkits")
 final class PacketQueueIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SILENCE_MILLIS = 300;

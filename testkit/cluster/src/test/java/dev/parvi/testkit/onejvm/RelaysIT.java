@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("A process that another test starts would keep a closed port open for a moment.")
+@Tag("testkits")
 final class RelaysIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 

@@ -32,10 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the judge with ledgers in a real SQLite file and the real command pipeline. */
+@Tag("testkits")
 class JudgeIT {
     private static final Limits LIMITS = new Limits(128, Duration.ofHours(24));
     private static final int CLIENTS = 6;

@@ -6,9 +6,11 @@ import java.util.Random;
 import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Tests that correct histories pass, and that each fault in a history is detected by the responsible checker. */
+@Tag("unit")
 class JudgePropertyTest {
     @Property(tries = 500, seed = "1")
     void correct_histories_pass(@ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int steps) {

@@ -18,6 +18,7 @@ import org.junit.platform.testkit.engine.EventConditions;
 import org.junit.platform.testkit.engine.TestExecutionResultConditions;
 
 /** Runs test classes that use the extension and checks their servers. */
+@Tag("testkits")
 final class CassandraIT {
     /** The servers of the test classes below, in order. */
     private static final List<CassandraServers.Node> SEEN = new ArrayList<>();
@@ -27,7 +28,6 @@ final class CassandraIT {
         SEEN.clear();
     }
 
-    @Tag("servers")
     @Test
     void classes_share_a_server_that_stops_after_the_last_one() {
         run(First.class, Second.class).testEvents().assertStatistics(events -> events.succeeded(2));
@@ -36,7 +36,6 @@ final class CassandraIT {
         assertThat(SEEN.get(0).isAlive()).isFalse();
     }
 
-    @Tag("servers")
     @Test
     void a_class_can_have_its_own_server() {
         run(First.class, Breaking.class, Second.class).testEvents().assertStatistics(events -> events.succeeded(3));

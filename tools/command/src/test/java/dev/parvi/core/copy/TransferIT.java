@@ -43,8 +43,8 @@ final class TransferIT {
         }
     }
 
-    @Test
     @Tag("features")
+    @Test
     void data_can_be_moved_from_sqlite_to_cassandra_and_back() {
         try (var file = Stores.file(folder.resolve("first.db"));
                 var cassandra = EventStore.open(StoreSettings.config(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("features")
+@Tag("packaging")
 class ClusterCommandIT {
     private static final Pattern LINE = Pattern.compile(
             "node (\\d+)  pid (\\d+)  (http://127\\.0\\.0\\.1:\\d+)  management (http://127\\.0\\.0\\.1:\\d+)");

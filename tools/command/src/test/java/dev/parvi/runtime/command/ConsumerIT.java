@@ -39,13 +39,13 @@ class ConsumerIT {
         killNodes();
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void each_event_has_its_effect_once_on_postgres_too() throws InterruptedException {
         onPostgres(this::killNodes);
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void each_event_has_its_effect_once_on_cassandra_too() throws InterruptedException {
         onCassandra(this::killNodes);
@@ -93,19 +93,19 @@ class ConsumerIT {
         }
     }
 
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void the_events_of_deleted_entities_have_their_effects_although_the_node_is_killed() throws InterruptedException {
         deleteAndKill();
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void the_events_of_deleted_entities_have_their_effects_on_postgres_too() throws InterruptedException {
         onPostgres(this::deleteAndKill);
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void the_events_of_deleted_entities_have_their_effects_on_cassandra_too() throws InterruptedException {
         onCassandra(this::deleteAndKill);
@@ -143,19 +143,19 @@ class ConsumerIT {
         }
     }
 
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void scheduled_commands_take_effect_once_although_all_nodes_were_killed() throws InterruptedException {
         scheduleAndKill();
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void scheduled_commands_take_effect_once_on_postgres_too() throws InterruptedException {
         onPostgres(this::scheduleAndKill);
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void scheduled_commands_take_effect_once_on_cassandra_too() throws InterruptedException {
         onCassandra(this::scheduleAndKill);
@@ -182,19 +182,19 @@ class ConsumerIT {
         }
     }
 
+    @Tag("cluster")
     @Test
-    @Tag("faults")
     void workers_are_divided_when_all_nodes_ask_for_it_and_each_effect_happens_once() throws InterruptedException {
         divideAndKill();
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void workers_are_divided_on_postgres_too() throws InterruptedException {
         onPostgres(this::divideAndKill);
     }
 
-    @Tag("faults")
+    @Tag("nightly")
     @Test
     void workers_are_divided_on_cassandra_too() throws InterruptedException {
         onCassandra(this::divideAndKill);

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("testkits")
 class DevCassandraCommandIT {
     private static final Pattern NODE = Pattern.compile("node 1  pid (\\d+)  (127\\.0\\.0\\.1:\\d+)");
 
     @TempDir
     Path folder;
 
-    @Tag("features")
     @Test
     void a_node_runs_until_the_command_is_stopped_or_killed() throws InterruptedException {
         try (var command = start("--port", "0")) {

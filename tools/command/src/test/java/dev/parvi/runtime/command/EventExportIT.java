@@ -51,8 +51,8 @@ class EventExportIT {
         }
     }
 
-    @Test
     @Tag("features")
+    @Test
     void it_continues_on_postgres_with_a_role_that_may_only_select() throws Exception {
         try (var server = PostgresServer.startNew()) {
             set("store", server.url());
@@ -69,8 +69,8 @@ class EventExportIT {
         }
     }
 
-    @Test
     @Tag("features")
+    @Test
     void it_continues_on_cassandra() throws IOException {
         set("store", TemporaryRing.shared().freshUrl());
         try (var store = open()) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command with a real Cassandra. The correctness of its findings is tested in their own module. */
-@Tag("features")
+@Tag("import")
 class InspectCommandIT {
     private static final String STALE = "11111111-aaaa";
     private static final String FRESH = "22222222-bbbb";

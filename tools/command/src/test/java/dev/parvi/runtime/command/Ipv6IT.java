@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes on a machine with IPv6 addresses. */
+@Tag("features")
 class Ipv6IT {
     private static final String LOOPBACK = "::1";
 
@@ -30,7 +31,6 @@ class Ipv6IT {
     }
 
     @Test
-    @Tag("features")
     void nodes_of_one_data_folder_form_a_cluster() throws Exception {
         try (var one = start("0");
                 var other = start("0")) {
@@ -38,7 +38,6 @@ class Ipv6IT {
         }
     }
 
-    @Tag("features")
     @Test
     void nodes_with_contact_points_form_a_cluster() throws Exception {
         var ports = NodeIT.freePorts(InetAddress.getByName(LOOPBACK));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the backup that nodes write by themselves. */
-@Tag("features")
+@Tag("cluster")
 class NodeBackupIT {
     private static final Pattern LAST_CUT = Pattern.compile("\"lastCut\":\"([^\"]+)\"");
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
-@Tag("faults")
+@Tag("testkits")
 class SlowStartIT {
     @TempDir
     Path folder;

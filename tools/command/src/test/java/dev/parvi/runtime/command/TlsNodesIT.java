@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("features")
+@Tag("cluster")
 class TlsNodesIT {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final Pattern NODE = Pattern.compile("node . .*  (https://\\S+)  management (https://\\S+)");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Imports a journal that the stock plugin has written. */
-@Tag("servers")
+@Tag("import")
 class PekkoJournalImportIT {
     private final String keyspace = StockRing.freshKeyspace();
     private final StockApplication application = new StockApplication(StockRing.stockConfig(keyspace, 500_000));

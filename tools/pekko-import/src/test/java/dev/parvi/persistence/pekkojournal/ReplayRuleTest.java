@@ -17,6 +17,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.apache.pekko.actor.ActorRef;
@@ -28,6 +29,7 @@ import org.apache.pekko.testkit.TestProbe;
 import org.jspecify.annotations.Nullable;
 
 /** Compares our replay rule to Pekko's filter with the same events. */
+@Tag("unit")
 class ReplayRuleTest {
     private static final Map<Mode, ReplayFilter.Mode> THEIRS = Map.of(
             Mode.REPAIR_BY_DISCARD_OLD, ReplayFilter.RepairByDiscardOld$.MODULE$,

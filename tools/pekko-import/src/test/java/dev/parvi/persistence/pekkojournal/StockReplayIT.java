@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares our predictions to the behaviour of the stock plugin, with journals that two applications have written. */
-@Tag("servers")
+@Tag("import")
 class StockReplayIT {
     private static final int PARTITION = 5;
     private static final int CARTS = 25;

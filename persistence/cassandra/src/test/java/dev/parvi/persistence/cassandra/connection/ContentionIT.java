@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Overloads a server of its own with conditional writes to one partition. */
-@Tag("servers")
+@Tag("nightly")
 final class ContentionIT {
     private static final int ROUNDS_MAX = 10;
     private static final int WRITES = 3_000;

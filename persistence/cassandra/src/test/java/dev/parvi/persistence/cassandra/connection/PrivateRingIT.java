@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a server that requires TLS and a password. A wrong certificate or password is reported in one sentence. */
-@Tag("servers")
+@Tag("nightly")
 final class PrivateRingIT {
     private static final String PASSWORD = "parvi-test";
 

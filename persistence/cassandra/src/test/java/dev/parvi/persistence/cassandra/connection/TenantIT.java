@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a shared server with an ordinary role, to which guardrails apply. */
-@Tag("servers")
+@Tag("nightly")
 final class TenantIT {
     @TempDir
     Path folder = Path.of("");

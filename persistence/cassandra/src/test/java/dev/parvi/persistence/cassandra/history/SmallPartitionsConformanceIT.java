@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
  * Runs the conformance suite with partitions so small that almost every append starts one, to test all operations
  * across their boundaries.
  */
-@Tag("servers")
+@Tag("nightly")
 final class SmallPartitionsConformanceIT extends EventStoreConformance {
     @Override
     protected EventStore open() {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Erases a value while a real server is dead and gets no hints. A read from all replicas then treats tombstones as a repair does. */
-@Tag("servers")
+@Tag("nightly")
 final class ErasedEntriesIT {
     @Test
     void a_replica_that_has_missed_an_erasure_does_not_bring_the_entry_back(@TempDir Path folder) {

@@ -103,8 +103,8 @@ final class ListsIT {
         }
     }
 
+    @Tag("nightly")
     @Test
-    @Tag("servers")
     void totals_refuse_too_many_entries_and_delete_the_obsolete_ones() {
         var range = new ListRange(ByteString.EMPTY, ByteString.copyFromUtf8("x"), ByteString.copyFromUtf8("z"));
         var plan = new TotalsPlan(

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * through the store and is measured. For the others, the test sends the store's deletions in batches, which leaves the same tombstones in
  * minutes instead of an hour.
  */
-@Tag("servers")
 @Isolated
+@Tag("nightly")
 final class ManyChangesIT {
     private static final int PARTS = 5;
     private static final int ROUNDS_EACH = 40;

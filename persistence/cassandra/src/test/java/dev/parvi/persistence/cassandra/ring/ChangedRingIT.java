@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives a keyspace on real servers two empty replicas at once, while a store runs and before another one starts. */
-@Tag("servers")
+@Tag("cluster")
 final class ChangedRingIT {
     private static final int ENTITIES = 60;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Maintains a rack of two real servers, replaces one of them, and repairs it in subranges. The other two racks have one server each. */
-@Tag("servers")
+@Tag("nightly")
 final class RackedRingIT {
     private static final int ENTITIES = 40;
     private static final String KEYSPACE = "shop";

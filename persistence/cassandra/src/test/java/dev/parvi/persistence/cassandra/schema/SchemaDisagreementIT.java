@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node of three misses a change of the schema. */
-@Tag("servers")
+@Tag("nightly")
 final class SchemaDisagreementIT {
     @TempDir
     static Path folder = Path.of("");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("testkits")
 class CassandraServersIT {
     private static final int SUPPORTED = 0x06;
     private static final long INTERRUPT = 1 << 1;
@@ -26,7 +27,6 @@ class CassandraServersIT {
     @TempDir
     private Path folder;
 
-    @Tag("servers")
     @Test
     void one_server_can_be_frozen_killed_and_restarted() throws IOException {
         var progress = new ArrayList<String>();
@@ -52,7 +52,6 @@ class CassandraServersIT {
         }
     }
 
-    @Tag("servers")
     @Test
     void three_servers_form_a_cluster_and_a_killed_one_can_rejoin() throws IOException {
         var options = CassandraOptions.standard().withHeapMegabytes(256).withCommitLogSync(CommitLogSync.BATCH);
