@@ -4,10 +4,10 @@ import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import dev.parvi.testkit.harness.NodeChoice;
-import dev.parvi.testkit.harness.Run;
 import dev.parvi.testkit.harness.Sender;
 import dev.parvi.testkit.harness.Waits;
 import dev.parvi.testkit.history.Verdict;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A {@link Run} on three nodes that fail one after the other. Each failure begins only after the cluster has recovered from the previous one.
+ * A {@link FaultRun} on three nodes that fail one after the other. Each failure begins only after the cluster has recovered from the previous one.
  */
 final class MeasuredCluster implements AutoCloseable {
     private static final List<String> NAMES = List.of("A", "B", "C");
@@ -36,7 +36,7 @@ final class MeasuredCluster implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
     private final TestCluster cluster;
-    private final Run run;
+    private final FaultRun run;
     private volatile Supplier<List<TestNode>> targets;
     private int measurements;
 
@@ -45,7 +45,8 @@ final class MeasuredCluster implements AutoCloseable {
         this.targets = cluster::nodes;
         var nodes =
                 NodeChoice.blind(() -> targets.get().stream().map(TestNode::url).toList());
-        this.run = new Run(cluster, new Clients(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX)));
+        this.run = new FaultRun(
+                cluster, new ClientGroup(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX)));
     }
 
     static MeasuredCluster start(Path folder, List<String> arguments) {
@@ -95,7 +96,7 @@ final class MeasuredCluster implements AutoCloseable {
     /** A request that is still open after the faults counts with its whole wait. */
     private Waits measure(Supplier<List<TestNode>> through, Runnable faults) throws Exception {
         targets = through;
-        var deposits = run.add(new Deposits(run.clients(), "m" + ++measurements + "-", KEYS));
+        var deposits = run.add(new DepositLoad(run.clients(), "m" + ++measurements + "-", KEYS));
         deposits.startOneForEach(PERIOD);
         spread();
         run.clients().resetWaits();

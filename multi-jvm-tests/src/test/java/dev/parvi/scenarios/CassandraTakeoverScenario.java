@@ -8,10 +8,10 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import dev.parvi.testkit.harness.NodeChoice;
-import dev.parvi.testkit.harness.Run;
 import dev.parvi.testkit.harness.Sender;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -43,8 +43,9 @@ class CassandraTakeoverScenario {
     void the_takeover_of_a_frozen_node_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws Exception {
         var frozen = cluster.node("A");
         var survivors = List.of(cluster.node("B").url(), cluster.node("C").url());
-        try (var run = new Run(cluster, new Clients(NodeChoice.balanced(() -> survivors), Sender.withoutSignIn()))) {
-            var deposits = run.add(new Deposits(run.clients(), ENTITIES));
+        try (var run =
+                new FaultRun(cluster, new ClientGroup(NodeChoice.balanced(() -> survivors), Sender.withoutSignIn()))) {
+            var deposits = run.add(new DepositLoad(run.clients(), ENTITIES));
             deposits.burst(frozen.url(), ENTITIES).join();
 
             cluster.apply(Fault.freeze("A"));

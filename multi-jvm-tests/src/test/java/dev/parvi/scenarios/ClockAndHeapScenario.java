@@ -10,8 +10,8 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Deposits;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,8 +31,8 @@ final class ClockAndHeapScenario {
     @Test
     @ClusterTest(nodes = 2, needs = Needs.CLOCK)
     void wrong_clocks_lose_nothing_and_refuse_nothing(TestCluster cluster) throws Exception {
-        try (var run = Run.on(cluster)) {
-            var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+        try (var run = FaultRun.on(cluster)) {
+            var deposits = run.add(new DepositLoad(run.clients(), ENTITIES)).startClients(CLIENTS);
             run.awaitProgress();
             cluster.apply(Fault.jumpClock("A", Duration.ofHours(1)));
             awaitAhead(cluster.node("A"), 59);
@@ -51,7 +51,7 @@ final class ClockAndHeapScenario {
     @Test
     @ClusterTest
     void a_node_with_a_full_heap_exits_and_logs_the_reason(TestCluster cluster) throws Exception {
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             cluster.apply(Fault.exhaustHeap("A"));
             await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
             assertThat(cluster.node("A").exitCode()).isEqualTo(OUT_OF_MEMORY);
@@ -64,7 +64,7 @@ final class ClockAndHeapScenario {
     }
 
     /** Each node owns some entities, so one of them gets deadlines that have passed by its own clock. */
-    private static void requireService(TestCluster cluster, Deposits deposits) {
+    private static void requireService(TestCluster cluster, DepositLoad deposits) {
         for (var node : cluster.nodes())
             assertThat(deposits.revisions(node.url())).hasSize(ENTITIES);
     }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.FaultRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ class CrashScenario {
     @Tag("quick")
     void a_crash_of_the_oldest_node_under_load_loses_nothing() throws Exception {
         try (var cluster = TestCluster.start(folder, 3, PATIENT);
-                var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+                var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.kill(cluster.byAge().getFirst()));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
@@ -50,7 +50,7 @@ class CrashScenario {
     @Test
     void a_node_frozen_inside_a_write_does_not_stop_the_others_for_long() throws Exception {
         try (var cluster = TestCluster.start(folder, 3, QuietNodes.ARGUMENTS);
-                var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+                var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             var frozen = cluster.process(cluster.byAge().getLast());
             WriteLock.freeze(true, folder.resolve("parvi.db"), frozen::freeze, frozen::thaw);
             await().atMost(WAIT_MAX).until(() -> !frozen.isAlive());
@@ -64,7 +64,7 @@ class CrashScenario {
     @Test
     void a_crash_of_all_nodes_loses_nothing() throws Exception {
         try (var cluster = TestCluster.start(folder, 3, PATIENT);
-                var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+                var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.kill("A"), Fault.kill("B"), Fault.kill("C"), Fault.restart("A"));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();

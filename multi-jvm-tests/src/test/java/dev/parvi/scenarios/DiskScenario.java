@@ -10,7 +10,7 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class DiskScenario {
     @Test
     @ClusterTest(needs = Needs.DISK)
     void a_power_loss_loses_nothing(TestCluster cluster) throws Exception {
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.losePower(), Fault.restart("A", "B", "C"));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
@@ -62,7 +62,7 @@ final class DiskScenario {
     void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws Exception {
         var store = "unsynced:sqlite:" + TestCluster.dataIn(folder).resolve("parvi.db");
         try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK));
-                var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+                var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.losePower(), Fault.restart("A"));
 
             assertThat(run.judge(new Account()).violationsOf("lost")).isPositive();
@@ -73,7 +73,7 @@ final class DiskScenario {
     @Test
     @ClusterTest(needs = Needs.DISK)
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws Exception {
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             slowDownAndFill(cluster);
             failWrites(cluster);
             run.apply(Fault.mendDisk(), Fault.restart("A", "B", "C"));

@@ -10,8 +10,8 @@ import dev.parvi.scenarios.pockets.Pockets;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
-import dev.parvi.testkit.harness.Deposits;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,13 +63,13 @@ class FaultSeriesScenario {
             var cluster = site.startNodes(1, arguments);
             cluster.apply(Fault.add("B", "C"));
             assertThat(cluster.byAge()).startsWith("A");
-            try (var run = Run.on(cluster)) {
+            try (var run = FaultRun.on(cluster)) {
                 var retention = run.add(new RetentionLoad(cluster, store));
                 var live = run.add(new LiveLoad(cluster.node("B")));
                 var wires = run.add(new WireLoad(cluster));
                 var deletions = run.add(new DeletionLoad(cluster, store));
                 var subscribers = run.add(new SubscriberLoad(run.clients(), store, ACCOUNTS));
-                var deposits = run.add(new Deposits(run.clients(), ACCOUNTS)).startClients(CLIENTS);
+                var deposits = run.add(new DepositLoad(run.clients(), ACCOUNTS)).startClients(CLIENTS);
                 run.awaitProgress();
 
                 freeze(site, cluster, "A");
@@ -100,7 +100,7 @@ class FaultSeriesScenario {
     }
 
     /** A is now the oldest node again. It resumes with requests in its sockets, for entities to which its successors have written. */
-    private void freezeUntilRemoved(Site site, TestCluster cluster, Deposits deposits) {
+    private void freezeUntilRemoved(Site site, TestCluster cluster, DepositLoad deposits) {
         freeze(site, cluster, "A");
         var successor = NodeApi.of(cluster.node("C"));
         eventually().until(() -> successor.management("/status").path("members").size() == 2);

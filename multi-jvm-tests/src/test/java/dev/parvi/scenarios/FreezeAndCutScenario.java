@@ -10,8 +10,8 @@ import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Deposits;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import dev.parvi.testkit.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ class FreezeAndCutScenario {
     Path data;
 
     private TestCluster cluster;
-    private Run run;
+    private FaultRun run;
 
     @AfterEach
     void stop() {
@@ -156,8 +156,8 @@ class FreezeAndCutScenario {
         for (var setting : settings) arguments.addAll(List.of("--set", setting));
         cluster = TestCluster.start(data, 3, arguments);
         var stale = cluster.node("A");
-        run = Run.on(cluster);
-        var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+        run = FaultRun.on(cluster);
+        var deposits = run.add(new DepositLoad(run.clients(), ENTITIES)).startClients(CLIENTS);
         pause(CALM);
         run.awaitProgress();
         var payers = new OutdatedAnswers();

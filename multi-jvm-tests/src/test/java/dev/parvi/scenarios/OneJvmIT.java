@@ -13,8 +13,8 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.harness.Deposits;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -74,8 +74,8 @@ final class OneJvmIT {
     @Test
     @ClusterTest(inOneJvm = true)
     void a_kill_under_load_loses_nothing_and_applies_nothing_twice(TestCluster cluster) throws Exception {
-        try (var run = Run.on(cluster)) {
-            var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+        try (var run = FaultRun.on(cluster)) {
+            var deposits = run.add(new DepositLoad(run.clients(), ENTITIES)).startClients(CLIENTS);
             run.awaitProgress();
             cluster.apply(Fault.kill("A"));
             assertThat(cluster.node("A").isAlive()).isFalse();
@@ -112,7 +112,7 @@ final class OneJvmIT {
     @Test
     @ClusterTest(inOneJvm = true)
     void a_stopping_node_hands_off_one_shard_at_a_time(TestCluster cluster) throws Exception {
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.apply(Fault.terminate("A"));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
@@ -127,7 +127,7 @@ final class OneJvmIT {
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, settings = "parvi.persistence.store=memory:")
     void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster) throws Exception {
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             run.awaitOutcomes(WAIT_MAX, () -> {});
             cluster.apply(Fault.kill("A"));
             cluster.apply(Fault.restart("A"));
@@ -145,8 +145,8 @@ final class OneJvmIT {
                 "parvi.node.drain.hand-off=1s"
             })
     void the_minority_of_a_partition_ends_and_the_jvm_does_not(TestCluster cluster) throws Exception {
-        try (var run = Run.on(cluster)) {
-            var deposits = run.add(new Deposits(run.clients(), ENTITIES)).startClients(CLIENTS);
+        try (var run = FaultRun.on(cluster)) {
+            var deposits = run.add(new DepositLoad(run.clients(), ENTITIES)).startClients(CLIENTS);
             run.awaitProgress();
             cluster.apply(Fault.partition("A | B C"));
             await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());

@@ -12,7 +12,7 @@ import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestSettings;
 import dev.parvi.testkit.cluster.TestStore;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -96,7 +96,7 @@ final class StayingUpScenario {
 
     private void underLoad(TestCluster cluster, Runnable faults) throws Exception {
         awaitService(cluster, running(cluster));
-        try (var run = Run.withDeposits(cluster, CLIENTS, ENTITIES)) {
+        try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             faults.run();
             run.awaitProgress();
 

@@ -5,8 +5,8 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.persistence.EventStore;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.DepositLoad;
 import dev.parvi.testkit.harness.StreamReader;
 import dev.parvi.testkit.harness.Streams;
 import dev.parvi.testkit.harness.Workload;
@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** The change feed has each of the {@link Deposits}, and each subscriber receives each event once and in order. */
+/** The change feed has each of the {@link DepositLoad}, and each subscriber receives each event once and in order. */
 @NullMarked
 final class SubscriberLoad extends Workload {
     /** Subscribers that join after each fault, when the entity's owner may be down, and begin with a snapshot. */
@@ -29,7 +29,7 @@ final class SubscriberLoad extends Workload {
     private final List<StreamReader> late = new ArrayList<>();
     private boolean hasBegun;
 
-    SubscriberLoad(Clients clients, EventStore store, int accounts) {
+    SubscriberLoad(ClientGroup clients, EventStore store, int accounts) {
         this.store = store;
         feed = FeedFollower.start(store, "account/");
         streams = new Streams(clients);

@@ -3,10 +3,10 @@ package dev.parvi.bench;
 import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.bench.peers.PlainPekko;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Deposits;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.DepositLoad;
+import dev.parvi.testkit.harness.EntityRequest;
 import dev.parvi.testkit.harness.NodeChoice;
-import dev.parvi.testkit.harness.Request;
 import dev.parvi.testkit.harness.Sender;
 import dev.parvi.testkit.harness.Workload;
 import java.io.IOException;
@@ -88,8 +88,8 @@ final class FaultBench implements Callable<Integer> {
     private String observe(Ailment fault, boolean isParvi, AccountCluster cluster, Firewall firewall)
             throws IOException, InterruptedException {
         var nodes = NodeChoice.blind(() -> running(cluster).isEmpty() ? cluster.urls() : running(cluster));
-        var clients = new Clients(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX));
-        try (var deposits = new Deposits(clients, ACCOUNTS);
+        var clients = new ClientGroup(nodes, Sender.withoutSignIn().waiting(ANSWER_MAX));
+        try (var deposits = new DepositLoad(clients, ACCOUNTS);
                 var greedy = new GreedyClient(clients)) {
             deposits.startOneForEach(PERIOD);
             Thread.sleep(WARM_UP);
@@ -99,7 +99,7 @@ final class FaultBench implements Callable<Integer> {
             clients.resetWaits();
             var begun = System.nanoTime();
             if (fault == Ailment.HEAP)
-                greedy.startOn(isParvi ? new Request("unbounded", "Add", "add", "{}") : Request.deposit(1));
+                greedy.startOn(isParvi ? new EntityRequest("unbounded", "Add", "add", "{}") : EntityRequest.deposit(1));
             fault.begin(cluster, firewall);
             var isServed = awaitQuiet(clients, cluster, Duration.ofNanos(System.nanoTime() - begun), QUIET);
             var lost = cluster.urls().stream()
@@ -117,7 +117,7 @@ final class FaultBench implements Callable<Integer> {
      *
      * @param elapsed the time since the waits were reset
      */
-    private boolean awaitQuiet(Clients clients, AccountCluster cluster, Duration elapsed, Duration quiet)
+    private boolean awaitQuiet(ClientGroup clients, AccountCluster cluster, Duration elapsed, Duration quiet)
             throws InterruptedException {
         var begun = System.nanoTime();
         while (true) {
@@ -140,13 +140,13 @@ final class FaultBench implements Callable<Integer> {
     private static final class GreedyClient extends Workload {
         private static final int COMMANDS_MAX = 1_000;
 
-        private final Clients clients;
+        private final ClientGroup clients;
 
-        GreedyClient(Clients clients) {
+        GreedyClient(ClientGroup clients) {
             this.clients = clients;
         }
 
-        void startOn(Request request) {
+        void startOn(EntityRequest request) {
             pace(
                     Duration.ZERO,
                     PERIOD,

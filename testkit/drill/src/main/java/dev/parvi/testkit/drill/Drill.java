@@ -17,9 +17,9 @@ import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.harness.AnswerCounts;
-import dev.parvi.testkit.harness.Clients;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.FaultRun;
 import dev.parvi.testkit.harness.NodeChoice;
-import dev.parvi.testkit.harness.Run;
 import dev.parvi.testkit.harness.Sender;
 import dev.parvi.testkit.harness.Streams;
 import dev.parvi.testkit.history.Checker;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One drill: a {@link Run} of {@link RandomRequests} and streams, whose faults the {@link Director} takes from a random schedule. With the
+ * One drill: a {@link FaultRun} of {@link RandomRequests} and streams, whose faults the {@link Director} takes from a random schedule. With the
  * samples, it also runs {@link Transfers} and checks their {@link Books}.
  */
 final class Drill {
@@ -218,11 +218,11 @@ final class Drill {
         }
     }
 
-    private Run runOn(TestCluster cluster) {
+    private FaultRun runOn(TestCluster cluster) {
         var nodes = NodeChoice.balanced(() -> NodeChoice.running(cluster.nodes()).stream()
                 .map(plan::withScheme)
                 .toList());
-        return new Run(cluster, new Clients(nodes, new Sender(client), Set.copyOf(plan.alwaysStoring())));
+        return new FaultRun(cluster, new ClientGroup(nodes, new Sender(client), Set.copyOf(plan.alwaysStoring())));
     }
 
     private void follow(Streams streams) {
@@ -294,7 +294,7 @@ final class Drill {
 
     /** Waits until consumers and streams have caught up, and checks the history. */
     private Verdict judge(
-            Run run,
+            FaultRun run,
             RandomRequests workload,
             @Nullable Transfers transfers,
             Streams streams,

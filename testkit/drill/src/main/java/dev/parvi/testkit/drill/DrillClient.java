@@ -1,7 +1,7 @@
 package dev.parvi.testkit.drill;
 
-import dev.parvi.testkit.harness.Client;
-import dev.parvi.testkit.harness.Request;
+import dev.parvi.testkit.harness.EntityRequest;
+import dev.parvi.testkit.harness.RetryingClient;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -14,12 +14,12 @@ final class DrillClient {
     private static final int QUERY_ONE_IN = 8;
 
     private final Plan plan;
-    private final Client client;
-    private final Map<Key, Request> chosen;
+    private final RetryingClient client;
+    private final Map<Key, EntityRequest> chosen;
     private long count;
 
     /** @param chosen receives the requests that do not follow from their keys */
-    DrillClient(Plan plan, Client client, Map<Key, Request> chosen) {
+    DrillClient(Plan plan, RetryingClient client, Map<Key, EntityRequest> chosen) {
         this.plan = plan;
         this.client = client;
         this.chosen = chosen;
@@ -33,7 +33,7 @@ final class DrillClient {
     }
 
     /** Sends this command instead of a random one. Returns whether it was acknowledged. */
-    boolean send(String id, Request request) {
+    boolean send(String id, EntityRequest request) {
         var key = nextKey();
         chosen.put(key, request);
         return client.command(id, request, key.toString()).isPresent();
@@ -53,7 +53,7 @@ final class DrillClient {
     }
 
     /** The entity and the request that follow from a key. */
-    record Choice(boolean isQuery, String id, Request request) {
+    record Choice(boolean isQuery, String id, EntityRequest request) {
         static Choice of(Plan plan, Key key) {
             var random = randomOf(plan.seed(), key);
             var isQuery = plan.requests().hasQueries() && random.nextInt(QUERY_ONE_IN) == 0;

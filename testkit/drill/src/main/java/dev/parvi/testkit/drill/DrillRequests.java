@@ -8,7 +8,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.validation.Rules;
 import dev.parvi.runtime.config.StartFailure;
-import dev.parvi.testkit.harness.Request;
+import dev.parvi.testkit.harness.EntityRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -145,21 +145,21 @@ final class DrillRequests {
         return !queries.isEmpty();
     }
 
-    Request command(Random random) {
+    EntityRequest command(Random random) {
         return request(commands.get(random.nextInt(commands.size())), random);
     }
 
-    Request query(Random random) {
+    EntityRequest query(Random random) {
         return request(queries.get(random.nextInt(queries.size())), random);
     }
 
-    private Request request(Template template, Random random) {
+    private EntityRequest request(Template template, Random random) {
         var json = template.json.isEmpty() ? toJson(maker.make(template.method.request(), random)) : template.json;
-        return new Request(template.type, template.method.name(), template.method.path(), json);
+        return new EntityRequest(template.type, template.method.name(), template.method.path(), json);
     }
 
     /** Parses the request's message. */
-    Message toMessage(Request request) {
+    Message toMessage(EntityRequest request) {
         var type = types.stream()
                 .filter(one -> one.name().equals(request.type()))
                 .findFirst()

@@ -1,9 +1,9 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.Message;
-import dev.parvi.testkit.harness.Client;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Request;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.EntityRequest;
+import dev.parvi.testkit.harness.RetryingClient;
 import dev.parvi.testkit.harness.Workload;
 import java.time.Duration;
 import java.util.Map;
@@ -15,10 +15,10 @@ final class RandomRequests extends Workload {
     private static final int BURST_SIZE = 30;
 
     private final Plan plan;
-    private final Clients clients;
-    private final Map<DrillClient.Key, Request> chosen = new ConcurrentHashMap<>();
+    private final ClientGroup clients;
+    private final Map<DrillClient.Key, EntityRequest> chosen = new ConcurrentHashMap<>();
 
-    RandomRequests(Plan plan, Clients clients) {
+    RandomRequests(Plan plan, ClientGroup clients) {
         this.plan = plan;
         this.clients = clients;
     }
@@ -35,13 +35,13 @@ final class RandomRequests extends Workload {
         return clientOf(clients.next());
     }
 
-    private DrillClient clientOf(Client client) {
+    private DrillClient clientOf(RetryingClient client) {
         return new DrillClient(plan, client, chosen);
     }
 
     /** Starts a further client, which deletes this entity. */
     void delete(String type, String id) {
-        start(() -> newClient().send(id, Request.deletion(type)));
+        start(() -> newClient().send(id, EntityRequest.deletion(type)));
     }
 
     /**
@@ -67,7 +67,7 @@ final class RandomRequests extends Workload {
         return plan;
     }
 
-    Clients clients() {
+    ClientGroup clients() {
         return clients;
     }
 }

@@ -3,9 +3,9 @@ package dev.parvi.testkit.drill;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.parvi.testkit.drill.Books.Order;
-import dev.parvi.testkit.harness.Clients;
-import dev.parvi.testkit.harness.Request;
-import dev.parvi.testkit.harness.Run;
+import dev.parvi.testkit.harness.ClientGroup;
+import dev.parvi.testkit.harness.EntityRequest;
+import dev.parvi.testkit.harness.FaultRun;
 import dev.parvi.testkit.harness.Sender;
 import dev.parvi.testkit.harness.Sender.Meaning;
 import dev.parvi.testkit.harness.Workload;
@@ -38,7 +38,7 @@ final class Transfers extends Workload {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration READ_MAX = Duration.ofSeconds(90);
 
-    private final Clients clients;
+    private final ClientGroup clients;
     private final Plan plan;
     private final AtomicLong paidIn = new AtomicLong();
     /** The acknowledged transfers, with the final status that their clients saw, or an empty string. */
@@ -83,8 +83,8 @@ final class Transfers extends Workload {
         if (funding == Funding.BEFORE && !fund(client, order)) return;
         var json = "{\"from\":\"" + order.payer() + "\",\"to\":\"" + order.payee() + "\",\"amount\":" + number + "}";
         var request = order.isWire()
-                ? new Request("wire", "Run", "run", json)
-                : new Request("transfer", "Start", "start", json);
+                ? new EntityRequest("wire", "Run", "run", json)
+                : new EntityRequest("transfer", "Start", "start", json);
         if (!client.send(order.id(), request)) return;
         started.put(order, "");
         if (funding == Funding.MEANWHILE) fund(client, order);
@@ -96,7 +96,7 @@ final class Transfers extends Workload {
     private boolean fund(DrillClient client, Order order) {
         // Enough for a second withdrawal, which would otherwise be rejected and leave no trace.
         var amount = 2 * order.amount();
-        var deposit = Request.deposit(amount);
+        var deposit = EntityRequest.deposit(amount);
         var isAcknowledged = client.send(order.payer(), deposit);
         if (isAcknowledged) paidIn.addAndGet(amount);
         return isAcknowledged;
@@ -135,7 +135,7 @@ final class Transfers extends Workload {
      *
      * @param repair starts nodes that have ended
      */
-    Books read(Run.Repair repair) throws InterruptedException {
+    Books read(FaultRun.Repair repair) throws InterruptedException {
         var reading = new Reading(repair);
         var transfers = new ArrayList<Books.Transfer>();
         var accounts = new TreeMap<String, Books.Account>();
@@ -180,9 +180,9 @@ final class Transfers extends Workload {
 
     /** The queries after the drill. */
     private final class Reading {
-        private final Run.Repair repair;
+        private final FaultRun.Repair repair;
 
-        Reading(Run.Repair repair) {
+        Reading(FaultRun.Repair repair) {
             this.repair = repair;
         }
 

@@ -2,7 +2,7 @@ package dev.parvi.testkit.drill;
 
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
-import dev.parvi.testkit.harness.Run.Repair;
+import dev.parvi.testkit.harness.FaultRun.Repair;
 import java.time.Duration;
 import java.util.List;
 

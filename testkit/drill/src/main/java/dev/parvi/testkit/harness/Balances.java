@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checks {@link Deposits} by what clients saw, and does not read the store. Each deposit adds 1, so the revision of an account, its balance
+ * Checks {@link DepositLoad} by what clients saw, and does not read the store. Each deposit adds 1, so the revision of an account, its balance
  * and the number of its acknowledged deposits are equal. Thread-safe.
  */
 final class Balances implements Checker {

@@ -53,7 +53,7 @@ public final class Sender {
     }
 
     /** Sends a command, or a query if the key is empty. */
-    public Answer ask(String node, Request request, String id, String key) {
+    public Answer ask(String node, EntityRequest request, String id, String key) {
         var entity = node + '/' + request.type() + '/' + id;
         var asked = attempt(request.isDeletion() ? entity : entity + '/' + request.path())
                 .header("Content-Type", "application/json")

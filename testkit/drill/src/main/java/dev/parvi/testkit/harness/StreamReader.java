@@ -26,7 +26,7 @@ public final class StreamReader {
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    private final Clients clients;
+    private final ClientGroup clients;
     private final String name;
     private final String type;
     private final String id;
@@ -43,7 +43,7 @@ public final class StreamReader {
     private volatile boolean isOver;
     private volatile boolean isForbidden;
 
-    StreamReader(Clients clients, String name, String type, String id, boolean wantsSnapshot) {
+    StreamReader(ClientGroup clients, String name, String type, String id, boolean wantsSnapshot) {
         this.clients = clients;
         this.name = name;
         this.type = type;

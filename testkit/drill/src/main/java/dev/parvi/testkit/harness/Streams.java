@@ -12,12 +12,12 @@ import java.util.function.ToLongFunction;
 public final class Streams implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final Clients clients;
+    private final ClientGroup clients;
     private final List<StreamReader> readers = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("silent-streams").daemon().factory());
 
-    public Streams(Clients clients) {
+    public Streams(ClientGroup clients) {
         this.clients = clients;
         timer.scheduleWithFixedDelay(() -> readers.forEach(StreamReader::closeIfSilent), 1, 1, TimeUnit.SECONDS);
     }
@@ -49,7 +49,7 @@ public final class Streams implements AutoCloseable {
      *
      * @param heads returns the last revision of an entity, by its name in the store
      */
-    public void awaitEnds(ToLongFunction<String> heads, Duration limitOfEach, Run.Repair meanwhile)
+    public void awaitEnds(ToLongFunction<String> heads, Duration limitOfEach, FaultRun.Repair meanwhile)
             throws InterruptedException {
         for (var reader : readers) {
             var head = heads.applyAsLong(reader.entity());

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Clients that use one feature during the faults of a {@link Run}, with the checks of that feature. */
+/** Clients that use one feature during the faults of a {@link FaultRun}, with the checks of that feature. */
 public abstract class Workload implements AutoCloseable {
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 

@@ -16,30 +16,30 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** Takes a cluster through faults while workloads use it, and judges what their clients saw. For use by one thread. */
-public final class Run implements AutoCloseable {
+public final class FaultRun implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final TestCluster cluster;
-    private final Clients clients;
+    private final ClientGroup clients;
     private final List<Workload> running = new ArrayList<>();
     private final List<Workload> finished = new ArrayList<>();
 
-    public Run(TestCluster cluster, Clients clients) {
+    public FaultRun(TestCluster cluster, ClientGroup clients) {
         this.cluster = cluster;
         this.clients = clients;
     }
 
     /** Returns a run whose clients reach all running nodes through a load balancer. Closing it leaves the cluster running. */
-    public static Run on(TestCluster cluster) {
+    public static FaultRun on(TestCluster cluster) {
         var nodes = NodeChoice.balanced(() -> NodeChoice.running(cluster.nodes()));
-        return new Run(cluster, new Clients(nodes, Sender.withoutSignIn()));
+        return new FaultRun(cluster, new ClientGroup(nodes, Sender.withoutSignIn()));
     }
 
-    /** Returns a run with {@link Deposits}, after their first progress. */
-    public static Run withDeposits(TestCluster cluster, int clients, int accounts) throws Exception {
+    /** Returns a run with {@link DepositLoad}, after their first progress. */
+    public static FaultRun withDeposits(TestCluster cluster, int clients, int accounts) throws Exception {
         var run = on(cluster);
         try {
-            run.add(new Deposits(run.clients, accounts)).startClients(clients);
+            run.add(new DepositLoad(run.clients, accounts)).startClients(clients);
             run.awaitProgress();
             return run;
         } catch (Exception | AssertionError failure) {
@@ -48,7 +48,7 @@ public final class Run implements AutoCloseable {
         }
     }
 
-    public Clients clients() {
+    public ClientGroup clients() {
         return clients;
     }
 

@@ -18,11 +18,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Deposits of 1 into new accounts of the sample {@code account}. Each must be acknowledged, and each running node must show all of them. */
-public final class Deposits extends Workload {
+public final class DepositLoad extends Workload {
     static final String TYPE = "account";
 
-    private static final Request DEPOSIT = Request.deposit(1);
-    private static final Request BALANCE = new Request(TYPE, "Get", "get", "{}");
+    private static final EntityRequest DEPOSIT = EntityRequest.deposit(1);
+    private static final EntityRequest BALANCE = new EntityRequest(TYPE, "Get", "get", "{}");
 
     /** The processors are needed for starting nodes and for failure detectors, more than for many commands. */
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -31,25 +31,25 @@ public final class Deposits extends Workload {
     private static final int BURST_CLIENTS = 40;
     private static final long PACED_MAX = 100_000;
 
-    private final Clients clients;
+    private final ClientGroup clients;
     private final String prefix;
     private final Balances balances = new Balances();
     private volatile int accounts;
 
     /** Uses the accounts {@code e0}, {@code e1} and so on. Starts no client. */
-    public Deposits(Clients clients, int accounts) {
+    public DepositLoad(ClientGroup clients, int accounts) {
         this(clients, "e", accounts);
     }
 
     /** @param prefix the start of the ids, for a store that has other deposits */
-    public Deposits(Clients clients, String prefix, int accounts) {
+    public DepositLoad(ClientGroup clients, String prefix, int accounts) {
         this.clients = clients;
         this.prefix = prefix;
         this.accounts = accounts;
     }
 
     /** Starts clients that choose random accounts. */
-    public Deposits startClients(int count) {
+    public DepositLoad startClients(int count) {
         for (var n = 0; n < count; n++) {
             var client = clients.next();
             repeat(PAUSE, () -> deposit(client, ThreadLocalRandom.current().nextInt(accounts)));
@@ -58,7 +58,7 @@ public final class Deposits extends Workload {
     }
 
     /** Starts a client for each account, which deposits once in each period. If an account is unavailable, one request waits for it. */
-    public Deposits startOneForEach(Duration period) {
+    public DepositLoad startOneForEach(Duration period) {
         IntStream.range(0, accounts).forEach(account -> {
             var client = clients.next();
             pace(period.multipliedBy(account).dividedBy(accounts), period, PACED_MAX, () -> deposit(client, account));
@@ -85,7 +85,7 @@ public final class Deposits extends Workload {
                 .orTimeout(TestLimits.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private void deposit(Client client, int account) {
+    private void deposit(RetryingClient client, int account) {
         var id = prefix + account;
         client.command(id, DEPOSIT, UUID.randomUUID().toString())
                 .ifPresentOrElse(
@@ -125,14 +125,14 @@ public final class Deposits extends Workload {
     }
 
     /** A shard may have no owner yet. */
-    private static Answer read(Client client, String node, String id) {
+    private static Answer read(RetryingClient client, String node, String id) {
         var begun = System.nanoTime();
         while (true) {
             var answer = client.through(node).query(id, BALANCE);
             if (answer.meaning() != Meaning.LATER && answer.meaning() != Meaning.UNKNOWN) return answer;
             if (System.nanoTime() - begun > TestLimits.WAIT_MAX.toNanos())
                 throw new AssertionError(node + " answers " + answer.summary() + " for the account " + id);
-            Client.pause();
+            RetryingClient.pause();
         }
     }
 

@@ -12,14 +12,14 @@ import java.util.concurrent.locks.LockSupport;
  * One client, which records its requests in the history. It retries a command with the same key through other nodes until it knows the
  * outcome. For use by one thread.
  */
-public final class Client {
+public final class RetryingClient {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    private final Clients clients;
+    private final ClientGroup clients;
     private final int number;
     private String first = "";
 
-    Client(Clients clients, int number) {
+    RetryingClient(ClientGroup clients, int number) {
         this.clients = clients;
         this.number = number;
     }
@@ -29,13 +29,13 @@ public final class Client {
     }
 
     /** Sends the next request to this node, even if the node is to be avoided. */
-    public Client through(String node) {
+    public RetryingClient through(String node) {
         first = node;
         return this;
     }
 
     /** Sends a query once. */
-    public Answer query(String id, Request request) {
+    public Answer query(String id, EntityRequest request) {
         var query = clients.history().confirmedQuery(name(), request.type(), id, request.method());
         var answer = ask(id, request, "");
         if (answer.meaning() == Meaning.DONE) query.answered(answer.revision());
@@ -44,7 +44,7 @@ public final class Client {
     }
 
     /** Returns the acknowledgement, or empty if the command has stored nothing or its outcome has remained unknown. */
-    public Optional<Answer> command(String id, Request request, String key) {
+    public Optional<Answer> command(String id, EntityRequest request, String key) {
         var command = clients.history().command(name(), request.type(), id, request.method(), key);
         clients.counts().begin(command);
         var answer = decide(command, id, request);
@@ -52,7 +52,7 @@ public final class Client {
         return answer.filter(any -> command.end() == Operation.End.ACKNOWLEDGED);
     }
 
-    private Optional<Answer> decide(Operation command, String id, Request request) {
+    private Optional<Answer> decide(Operation command, String id, EntityRequest request) {
         while (clients.mayRetry()) {
             var sent = System.nanoTime();
             var answer = ask(id, request, command.key());
@@ -75,7 +75,7 @@ public final class Client {
         return Optional.empty();
     }
 
-    private Answer ask(String id, Request request, String key) {
+    private Answer ask(String id, EntityRequest request, String key) {
         var node = first.isEmpty() ? clients.nodes().choose() : first;
         first = "";
         var answer = clients.sender().ask(node, request, id, key);
@@ -90,7 +90,7 @@ public final class Client {
     }
 
     /** A success does not say whether the command stored anything. If the entity type leaves that open, this method asks the store. */
-    private void done(Operation command, String id, Request request, Answer answer) {
+    private void done(Operation command, String id, EntityRequest request, Answer answer) {
         if (clients.alwaysStores(request.type()) || request.isDeletion() || isStored(command, id, request)) {
             command.acknowledged(answer.revision(), answer.reply(), answer.isReplayed());
             clients.counts().acknowledged(request.type());
@@ -100,7 +100,7 @@ public final class Client {
         }
     }
 
-    private boolean isStored(Operation command, String id, Request request) {
+    private boolean isStored(Operation command, String id, EntityRequest request) {
         while (clients.mayRetry()) {
             var node = clients.nodes().choose();
             var outcome = clients.sender().outcome(node, request.type(), id, command.key());

@@ -8,14 +8,14 @@ import dev.parvi.entity.EntityType;
  * @param method the name in the {@code .proto}
  * @param path the name in the URL
  */
-public record Request(String type, String method, String path, String json) {
-    public static Request deletion(String type) {
-        return new Request(type, EntityType.DELETION, "", "");
+public record EntityRequest(String type, String method, String path, String json) {
+    public static EntityRequest deletion(String type) {
+        return new EntityRequest(type, EntityType.DELETION, "", "");
     }
 
     /** Returns a deposit into the sample {@code account}. */
-    public static Request deposit(long amount) {
-        return new Request("account", "Deposit", "deposit", "{\"amount\":" + amount + "}");
+    public static EntityRequest deposit(long amount) {
+        return new EntityRequest("account", "Deposit", "deposit", "{\"amount\":" + amount + "}");
     }
 
     boolean isDeletion() {

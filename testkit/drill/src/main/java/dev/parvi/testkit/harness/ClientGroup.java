@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What all clients of a run share: their way to the nodes, and the records of their requests. Thread-safe. */
-public final class Clients {
+public final class ClientGroup {
     private final NodeChoice nodes;
     private final Sender sender;
     private final Set<String> alwaysStoring;
@@ -15,20 +15,20 @@ public final class Clients {
     private final AtomicInteger numbers = new AtomicInteger();
     private volatile boolean hasGivenUp;
 
-    public Clients(NodeChoice nodes, Sender sender) {
-        this(nodes, sender, Set.of(Deposits.TYPE));
+    public ClientGroup(NodeChoice nodes, Sender sender) {
+        this(nodes, sender, Set.of(DepositLoad.TYPE));
     }
 
     /** @param alwaysStoring the entity types whose accepted commands always store an event */
-    public Clients(NodeChoice nodes, Sender sender, Set<String> alwaysStoring) {
+    public ClientGroup(NodeChoice nodes, Sender sender, Set<String> alwaysStoring) {
         this.nodes = nodes;
         this.sender = sender;
         this.alwaysStoring = Set.copyOf(alwaysStoring);
     }
 
     /** Returns a new client. Clients are numbered from 0. */
-    public Client next() {
-        return new Client(this, numbers.getAndIncrement());
+    public RetryingClient next() {
+        return new RetryingClient(this, numbers.getAndIncrement());
     }
 
     public NodeChoice nodes() {
