@@ -10,7 +10,7 @@
   </parent>
   <artifactId>parvi-testkit-drill</artifactId>
   <name>Parvi: testkit/drill</name>
-  <description>Random failures from a seed, histories of clients, and their checkers.</description>
+  <description>The harness for runs with faults, random failures from a seed, and the checkers of histories.</description>
 
   <properties>
     <!-- The JDK has no public API for signals, and warns about the internal one. -->
