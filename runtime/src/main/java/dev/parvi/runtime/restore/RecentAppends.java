@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the appends of this node that would show a loss. A database loses its newest commits, and acknowledges nothing while it is replaced. So the
  * last append before each silence is chosen. Concurrent appends can be acknowledged in another order than they were committed, so all of the latest
- * ones are chosen when another server answers. Thread-safe.
+ * ones are chosen when another server answers.
+ *
+ * <p>A quick restore on the same server causes no silence, and later appends succeed. But its copy is older than the previous check, so the
+ * last append of that check is chosen once more. Thread-safe.
  */
 final class RecentAppends implements ShardedEntities.EventListener {
     private static final int LATEST_MAX = 1_024;
@@ -24,10 +27,11 @@ final class RecentAppends implements ShardedEntities.EventListener {
     private final LongSupplier nanos;
     private final ArrayDeque<Acknowledged> latest = new ArrayDeque<>();
     private final Set<Acknowledged> due = new LinkedHashSet<>();
+    private @Nullable Acknowledged lastOfPreviousCheck;
     private long server;
     private long lastNanos;
 
-    /** @param silence no longer than a restore takes on the same server. Each longer pause between two appends costs a read */
+    /** @param silence each longer pause between two appends costs a read */
     RecentAppends(Duration silence, LongSupplier serverChanges, LongSupplier nanos) {
         this.silenceNanos = silence.toNanos();
         this.serverChanges = serverChanges;
@@ -51,6 +55,8 @@ final class RecentAppends implements ShardedEntities.EventListener {
     /** Returns the appends to look for now. They remain due until {@link #onFound}. */
     synchronized List<Acknowledged> due() {
         noticeServer();
+        if (lastOfPreviousCheck != null) choose(lastOfPreviousCheck);
+        lastOfPreviousCheck = latest.peekLast();
         chooseLast();
         return List.copyOf(due);
     }
@@ -67,6 +73,7 @@ final class RecentAppends implements ShardedEntities.EventListener {
     synchronized void clear() {
         latest.clear();
         due.clear();
+        lastOfPreviousCheck = null;
     }
 
     private void noticeServer() {
