@@ -304,7 +304,7 @@ final class Director {
     }
 
     private void sendBurst(String name) {
-        workload.sendBurst(workload.plan().withScheme(cluster.node(name).url()));
+        workload.sendBurst(cluster.node(name));
     }
 
     /** A power loss ends all nodes. So does the repair of a failed disk, because it is mounted again. */

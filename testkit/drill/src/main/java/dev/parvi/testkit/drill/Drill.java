@@ -219,9 +219,9 @@ final class Drill {
     }
 
     private FaultRun runOn(TestCluster cluster) {
-        var nodes = NodeChoice.balanced(() -> NodeChoice.running(cluster.nodes()).stream()
-                .map(plan::withScheme)
-                .toList());
+        var withScheme = plan.withScheme();
+        var nodes = NodeChoice.balanced(() ->
+                NodeChoice.running(cluster.nodes()).stream().map(withScheme).toList());
         return new FaultRun(cluster, new ClientGroup(nodes, new Sender(client), Set.copyOf(plan.alwaysStoring())));
     }
 

@@ -9,6 +9,7 @@ import dev.parvi.testkit.cluster.TestStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,10 @@ record Plan(
         return SecuritySettings.from(config).operators() == SecuritySettings.Access.OPEN;
     }
 
-    /** Returns the URL of a node's client port, with the scheme that its settings require. */
-    String withScheme(String url) {
-        return url.replaceFirst(
-                "http", TlsSettings.from(config, "parvi.http.tls").scheme());
+    /** Returns a function that gives the URL of a client port the scheme of the nodes. It reads their certificates, so call it once. */
+    UnaryOperator<String> withScheme() {
+        var scheme = TlsSettings.from(config, "parvi.http.tls").scheme();
+        return url -> url.replaceFirst("http", scheme);
     }
 
     /** Returns the settings for a store on the nodes' own disk. */

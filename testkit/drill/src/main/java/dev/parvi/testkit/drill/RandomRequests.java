@@ -1,6 +1,7 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.Message;
+import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.harness.ClientGroup;
 import dev.parvi.testkit.harness.EntityRequest;
 import dev.parvi.testkit.harness.RetryingClient;
@@ -8,6 +9,7 @@ import dev.parvi.testkit.harness.Workload;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /** The generated commands and queries of a drill. Their total number is limited, so clients of a longer drill send less often. */
 final class RandomRequests extends Workload {
@@ -16,11 +18,13 @@ final class RandomRequests extends Workload {
 
     private final Plan plan;
     private final ClientGroup clients;
+    private final UnaryOperator<String> withScheme;
     private final Map<DrillClient.Key, EntityRequest> chosen = new ConcurrentHashMap<>();
 
     RandomRequests(Plan plan, ClientGroup clients) {
         this.plan = plan;
         this.clients = clients;
+        this.withScheme = plan.withScheme();
     }
 
     void startClients() {
@@ -48,10 +52,10 @@ final class RandomRequests extends Workload {
      * Sends one request from each of several additional clients to this node. If the node is frozen, they wait in its sockets and are the
      * first requests that it handles afterwards. Also lets clients use all nodes again.
      */
-    void sendBurst(String node) {
+    void sendBurst(TestNode node) {
         clients.nodes().clearFailures();
         for (var n = 0; n < BURST_SIZE && isRunning(); n++)
-            start(clientOf(clients.next().through(node))::sendRandom);
+            start(clientOf(clients.next().through(withScheme.apply(node.url())))::sendRandom);
     }
 
     /** Rebuilds the request of the command with this key. */
