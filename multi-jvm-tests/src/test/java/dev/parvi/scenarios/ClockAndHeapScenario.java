@@ -60,6 +60,7 @@ final class ClockAndHeapScenario {
             run.awaitProgress();
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.byAge()).hasSize(2);
         }
     }
 

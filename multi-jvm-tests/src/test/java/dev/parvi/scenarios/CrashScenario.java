@@ -42,6 +42,7 @@ class CrashScenario {
             run.apply(Fault.kill(cluster.byAge().getFirst()));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.byAge()).hasSize(2);
         }
     }
 

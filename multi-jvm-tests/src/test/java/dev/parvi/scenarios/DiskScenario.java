@@ -42,6 +42,7 @@ final class DiskScenario {
             run.apply(Fault.losePower(), Fault.restart("A", "B", "C"));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
         }
     }
 
@@ -79,6 +80,7 @@ final class DiskScenario {
             run.apply(Fault.mendDisk(), Fault.restart("A", "B", "C"));
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
         }
     }
 

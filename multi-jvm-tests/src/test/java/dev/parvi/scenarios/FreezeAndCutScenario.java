@@ -200,6 +200,7 @@ class FreezeAndCutScenario {
         cluster.apply(Fault.heal());
         pause(CALM);
         run.finish(deposits);
+        assertThat(cluster.node("B").isAlive()).isTrue();
 
         cluster.close();
         try (var fresh = TestNode.start(data, arguments.toArray(String[]::new)).awaitReady()) {

@@ -83,6 +83,7 @@ final class OneJvmIT {
             run.awaitProgress();
 
             assertThat(run.judge(new Account()).sentences()).isEmpty();
+            assertThat(cluster.byAge()).hasSize(2);
             assertThat(cluster.timeLine(10_000)).containsSubsequence("kill A", "is gone", "its entities move");
             cluster.apply(Fault.restart("A"));
             assertThat(deposits.revisions(cluster.node("A").url()))

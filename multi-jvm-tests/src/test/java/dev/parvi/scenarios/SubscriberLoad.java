@@ -63,9 +63,8 @@ final class SubscriberLoad extends Workload {
         for (var reader : late)
             assertThat(reader.snapshots())
                     .as(reader.entity())
-                    .singleElement()
-                    .asString()
-                    .matches("\\{\"revision\":\"(\\d+)\",\"snapshot\":\\{\"balance\":\"\\1\"}}");
+                    .containsExactly(
+                            "{\"revision\":\"%1$s\",\"snapshot\":{\"balance\":\"%1$s\"}}".formatted(reader.firstId()));
         assertThat(early.stream().mapToInt(StreamReader::connections).sum())
                 .as("streams were opened again")
                 .isGreaterThan(early.size());

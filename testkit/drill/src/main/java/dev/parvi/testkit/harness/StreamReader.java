@@ -38,6 +38,7 @@ public final class StreamReader {
     /** Null until a wanted snapshot has shown where the events begin. */
     private volatile @Nullable Sightings sightings;
 
+    private volatile String firstId = "";
     private volatile String lastId = "";
     private volatile long receivedNanos = System.nanoTime();
     private volatile boolean isOver;
@@ -65,6 +66,11 @@ public final class StreamReader {
     /** Returns the data of the snapshots that have arrived. */
     public List<String> snapshots() {
         return List.copyOf(snapshots);
+    }
+
+    /** Returns the id of the first event or snapshot, or an empty string if none has arrived. */
+    public String firstId() {
+        return firstId;
     }
 
     /** Returns how often a node has answered the request for the stream. */
@@ -116,6 +122,7 @@ public final class StreamReader {
         var known = sightings;
         if (known == null) sightings = clients.history().stream(name, type, id, revision + 1);
         else known.saw(revision);
+        if (firstId.isEmpty()) firstId = line.substring(4);
         lastId = line.substring(4);
     }
 
