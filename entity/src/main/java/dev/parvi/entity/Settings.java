@@ -154,20 +154,21 @@ public final class Settings {
         if (!value.isEmpty()) throw new SettingValues.Malformed("is set, and so is " + key + FILE + ": remove one");
         try {
             var path = Locations.read(file, warning -> {});
-            if (!Files.isRegularFile(path) || Files.size(path) > SECRET_BYTES_MAX) throw unreadable(key);
-            var content = SavedText.secret(path);
+            if (!Files.isRegularFile(path) || Files.size(path) > SECRET_BYTES_MAX) throw unreadable(key, file);
             source.onRead(key + FILE, file, false);
-            return content;
+            return SavedText.secret(path);
         } catch (CharConversionException otherEncoding) {
             throw new SettingValues.Malformed("cannot be read: " + otherEncoding.getMessage());
         } catch (IOException | IllegalArgumentException failure) {
-            throw unreadable(key);
+            throw unreadable(key, file);
         }
     }
 
     /** Does not quote the path, because it may be the secret itself under the wrong key. */
-    private static SettingValues.Malformed unreadable(String key) {
-        return new SettingValues.Malformed("cannot be read: " + key + FILE + " must name a text file of at most 1 MiB");
+    private SettingValues.Malformed unreadable(String key, String file) {
+        source.onRead(key + FILE, file, true);
+        return new SettingValues.Malformed(
+                "cannot be read: " + key + FILE + " must name a text file that exists and has at most 1 MiB");
     }
 
     private String textOrEmpty(String key) {

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,26 @@ class SettingsTest {
                         .secret(KEY, "default"))
                 .withMessageContaining("shop.key-file must name a text file")
                 .withMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void the_key_of_a_missing_file_counts_as_read_and_its_value_as_a_secret() {
+        var isSecretByKey = new HashMap<String, Boolean>();
+        var source = new Settings.Source() {
+            @Override
+            public Object find(String key) {
+                return key.endsWith("-file") ? folder.resolve("hunter2").toString() : "";
+            }
+
+            @Override
+            public void onRead(String key, Object value, boolean isSecret) {
+                isSecretByKey.put(key, isSecret);
+            }
+        };
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Settings.from(source).secret(KEY));
+        assertThat(isSecretByKey).containsOnly(Map.entry("shop.key-file", true));
     }
 
     private static Object read(String type, Settings settings) {
