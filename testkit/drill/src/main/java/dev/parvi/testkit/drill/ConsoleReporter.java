@@ -66,7 +66,7 @@ final class ConsoleReporter {
             if (nodes.get(n).isAlive())
                 names.add(TestCluster.names(nodes.size()).get(n));
         names.removeAll(frozen);
-        var up = (names.isEmpty() ? "no node up" : "up: " + String.join(" ", names))
+        var up = (names.isEmpty() ? "no node runs" : "running: " + String.join(" ", names))
                 + (isStoreStopped ? ", stopped: store" : "");
         return frozen.isEmpty() ? up : up + ", frozen: " + String.join(" ", frozen);
     }
