@@ -1,7 +1,6 @@
 package dev.parvi.fuzz;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
-import dev.parvi.entity.Settings;
 import dev.parvi.runtime.Node;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.LayeredSettings;
@@ -54,10 +53,7 @@ public final class HttpTarget {
                         "parvi.sharding.passivate-after",
                         "1s"));
         var code = UserCode.of(
-                layers,
-                List.of(new Account(), new Room(), new Playback(), new Driver(Settings.of(Map.of()))),
-                List.of(),
-                Map.of());
+                layers, List.of(new Account(), new Room(), new Playback(), new Driver()), List.of(), Map.of());
         var node = Node.start(layers.effective(), code);
         node.awaitReady();
         connection = new FuzzConnection(node.http());

@@ -55,10 +55,7 @@ public final class HandlersTest {
                 "parvi.kafka.in",
                 List.of(Map.of("topic", "a", "handler", handler), Map.of("topic", "b", "handler", handler)));
         return UserCode.of(
-                LayeredSettings.embedded(Map.of(), List.of(), settings),
-                List.of(new Driver(Settings.of(Map.of()))),
-                List.of(),
-                given);
+                LayeredSettings.embedded(Map.of(), List.of(), settings), List.of(new Driver()), List.of(), given);
     }
 
     /** Takes a setting. */

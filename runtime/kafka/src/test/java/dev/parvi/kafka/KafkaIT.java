@@ -14,7 +14,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.workers.TransactionalConsumer;
 import dev.parvi.entity.EntityClient;
-import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.node.ParviNode;
@@ -418,15 +417,11 @@ class KafkaIT {
         root.addAppender(log);
         log.start();
         var connection = new KafkaConnector()
-                .of(
-                        address.withFallback(config),
-                        HttpSettings.from(config),
-                        List.of(new Driver(Settings.of(Map.of()))),
-                        Map.of())
+                .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver()), Map.of())
                 .orElseThrow();
         try {
             connection.start(
-                    InMemoryEntities.of(Clock.systemUTC(), new Driver(Settings.of(Map.of()))),
+                    InMemoryEntities.of(Clock.systemUTC(), new Driver()),
                     "other",
                     STORE,
                     StoreRole.getDefaultInstance());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.samples.rides.Driver;
 import java.util.List;
@@ -52,8 +51,7 @@ class KafkaSettingsTest {
     @Test
     void nothing_is_connected_without_topics() {
         var config = ConfigFactory.load();
-        assertThat(new KafkaConnector()
-                        .of(config, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of()))
+        assertThat(new KafkaConnector().of(config, HttpSettings.from(config), List.of(new Driver()), Map.of()))
                 .isEmpty();
     }
 
@@ -63,10 +61,6 @@ class KafkaSettingsTest {
                         "parvi.kafka { servers = \"localhost:9092\"" + ", out = [{topic = other, entity = driver}] }"))
                 .withFallback(ConfigFactory.load())
                 .resolve();
-        new KafkaConnection(
-                KafkaSettings.from(config),
-                HttpSettings.from(config),
-                List.of(new Driver(Settings.of(Map.of()))),
-                Map.of());
+        new KafkaConnection(KafkaSettings.from(config), HttpSettings.from(config), List.of(new Driver()), Map.of());
     }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.workers.TransactionalConsumer;
-import dev.parvi.entity.Settings;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.TopicMark;
 import dev.parvi.samples.rides.Driver;
@@ -56,8 +55,7 @@ class OpenTransactionsIT {
             topics.send(TOPIC, 1, "behind the other");
             assertThat(topics.read(TOPIC)).isEmpty();
 
-            var connection = new KafkaConnection(
-                    settings, HttpSettings.from(config), List.of(new Driver(Settings.of(Map.of()))), Map.of());
+            var connection = new KafkaConnection(settings, HttpSettings.from(config), List.of(new Driver()), Map.of());
             try (var session =
                     TransactionalConsumer.begin(connection.consumers().get(0), "1")) {
                 session.resume(TopicMark.getDefaultInstance());

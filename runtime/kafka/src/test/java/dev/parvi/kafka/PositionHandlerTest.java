@@ -3,18 +3,16 @@ package dev.parvi.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.entity.Settings;
 import dev.parvi.samples.rides.Driver;
 import dev.parvi.samples.rides.DriverClient;
 import dev.parvi.samples.rides.GetRequest;
 import dev.parvi.testkit.InMemoryEntities;
 import java.time.Clock;
-import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 class PositionHandlerTest {
-    private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Driver(Settings.of(Map.of())));
+    private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Driver());
 
     @Test
     void a_record_moves_the_driver() {

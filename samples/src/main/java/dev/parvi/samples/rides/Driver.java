@@ -20,6 +20,11 @@ public final class Driver extends DriverEntity {
 
     private final Duration offerTime;
 
+    public Driver() {
+        offerTime = OFFER;
+    }
+
+    /** Nodes prefer this constructor. */
     public Driver(Settings settings) {
         offerTime = settings.duration("rides.offer", OFFER);
     }

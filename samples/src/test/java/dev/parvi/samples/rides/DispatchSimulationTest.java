@@ -21,7 +21,7 @@ final class DispatchSimulationTest {
             provider.call(key, "the fare");
             return "ch_1";
         };
-        Simulation.of(new Driver(Settings.of(Map.of())), new Ride(), new Account())
+        Simulation.of(new Driver(), new Ride(), new Account())
                 .with(new RideSteps(payments), new DriverSteps(Settings.of(Map.of())))
                 .provider(provider)
                 .setUp(client -> {

@@ -28,7 +28,7 @@ final class DispatchTest {
 
     private final List<String> attempts = new ArrayList<>();
     private final InMemoryEntities entities = InMemoryEntities.of(
-                    Clock.fixed(START, ZoneOffset.UTC), new Driver(Settings.of(Map.of())), new Ride(), new Account())
+                    Clock.fixed(START, ZoneOffset.UTC), new Driver(), new Ride(), new Account())
             .with(new RideSteps(this::charge), new DriverSteps(Settings.of(Map.of())));
     private final DriverClient drivers = DriverClient.of(entities);
     private final RideClient rides = RideClient.of(entities);

@@ -7,16 +7,13 @@ import static dev.parvi.samples.rides.DriverEntity.finished;
 import static dev.parvi.samples.rides.DriverEntity.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.entity.Settings;
 import dev.parvi.testkit.EntityScenario;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class DriverTest {
-    private final EntityScenario<DriverState, DriverEvent> driver =
-            EntityScenario.of(new Driver(Settings.of(Map.of())));
+    private final EntityScenario<DriverState, DriverEvent> driver = EntityScenario.of(new Driver());
 
     @Test
     void the_latest_position_is_known() {
