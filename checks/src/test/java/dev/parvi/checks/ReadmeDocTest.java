@@ -58,7 +58,7 @@ class ReadmeDocTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("packaging")
     void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory)
             throws IOException {
         var commands = README.commands().stream()

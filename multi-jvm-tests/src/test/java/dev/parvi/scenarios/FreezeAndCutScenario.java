@@ -76,6 +76,7 @@ class FreezeAndCutScenario {
         if (ring != null) ring.close();
     }
 
+    @Tag("cluster")
     @Test
     void on_sqlite_nothing_is_lost() throws Exception {
         var evidence = untilShown(

@@ -86,14 +86,14 @@ class ReleasedDataIT {
     /** With the test above, this opens each archive. */
     @Tag("cluster")
     @ParameterizedTest
-    @MethodSource("remainingArchives")
+    @MethodSource("archivesOfServers")
     void the_other_data_and_the_latest_copies_give_the_same_answers(Path archive) throws Exception {
         check(archive, releaseOf(archive).equals(LAST_RELEASE));
     }
 
     @Tag("nightly")
     @ParameterizedTest
-    @MethodSource("archivesOfServers")
+    @MethodSource("archivesOfServersWithBackups")
     void copies_of_each_release_give_the_same_answers_on_the_other_stores(Path archive) throws Exception {
         check(archive, true);
     }
@@ -238,20 +238,16 @@ class ReleasedDataIT {
     static Stream<Path> archivesOfEachChange() throws IOException {
         return archives().stream()
                 .filter(archive -> storeOf(archive) == TestStore.SQLITE
-                        || !List.of("9e712a5", "f717678", "4f99889").contains(releaseOf(archive)));
-    }
-
-    static Stream<Path> remainingArchives() throws IOException {
-        var opened = archivesOfEachChange().toList();
-        return archivesOfServers()
-                .filter(archive ->
-                        !opened.contains(archive) || releaseOf(archive).equals(LAST_RELEASE));
+                        || releaseOf(archive).equals(LAST_RELEASE));
     }
 
     static Stream<Path> archivesOfServers() throws IOException {
-        return archives().stream()
-                .filter(archive -> storeOf(archive) != TestStore.SQLITE)
-                .filter(archive -> !archive.toString().matches(".*/(bdc2bb7|ea1f349)/.*")); // These had no backups.
+        return archives().stream().filter(archive -> storeOf(archive) != TestStore.SQLITE);
+    }
+
+    static Stream<Path> archivesOfServersWithBackups() throws IOException {
+        return archivesOfServers()
+                .filter(archive -> !List.of("bdc2bb7", "ea1f349").contains(releaseOf(archive)));
     }
 
     private static String releaseOf(Path archive) {

@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a client finds in a cluster that has just become ready. */
 @NullMarked
+@Tag("features")
 class WarmClusterScenario {
 
     private static final Pattern DEPOSITS = Pattern.compile("parvi_requests_total\\{[^}]*Deposit[^}]*} (\\d+)");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("packaging")
 final class ShopIT {
     /** More than a page of a list has. */
     private static final int SOLD = 110;
@@ -77,7 +78,6 @@ final class ShopIT {
         }
     }
 
-    @Tag("features")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM")
     void each_purchase_is_charged_once_across_a_stop() throws Exception {
