@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a room has only one guest per night during a network partition. */
-@ClusterTest(nodes = 3)
 @Tag("testkits")
+@ClusterTest(nodes = 3)
 final class RoomUnderPartitionIT {
     private static final int GUESTS = 30;
 
