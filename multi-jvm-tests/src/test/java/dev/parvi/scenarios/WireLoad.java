@@ -43,8 +43,15 @@ final class WireLoad extends Workload {
                 .isIn(accepted(number));
         if (number % 8 == 0) post(api, number, "approve", "{}");
         var earlier = number - UNDER_WAY_MAX;
-        if (earlier >= 0 && earlier % 8 != 4) awaitEnd(api, earlier);
+        if (earlier >= 0 && earlier % 8 != 4)
+            NodeApi.eventually()
+                    .until(() -> post(api, earlier, "run", request(earlier)) != 202 || awaitsUpdate(earlier));
         started.incrementAndGet();
+    }
+
+    /** A giro that has taken its fee can move to a node of the first release. It must end when that node is replaced. */
+    private boolean awaitsUpdate(int number) {
+        return api.get(path(number)).path("held").asText().equals("CODE_DIFFERS");
     }
 
     /** A request that is repeated after a fault can already get the result. */
@@ -111,7 +118,10 @@ final class WireLoad extends Workload {
     }
 
     private static int post(NodeApi api, int number, String rpc, String body, String... headers) {
-        var path = (isGiro(number) ? "/giro/w" : "/wire/w") + number + "/" + rpc;
-        return api.answer("POST", path, body, headers).statusCode();
+        return api.answer("POST", path(number) + "/" + rpc, body, headers).statusCode();
+    }
+
+    private static String path(int number) {
+        return (isGiro(number) ? "/giro/w" : "/wire/w") + number;
     }
 }
