@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class StagesTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final List<String> STAGES = words(".ci/stages", "(?m)^(?:node|subjects|others)=\\((.*)\\)");
-    private static final long CLUSTER_TESTS_MAX = 64;
+    private static final long CLUSTER_TESTS_MAX = 52;
     private static final List<String> OF_UNIT_TESTS = List.of("unit", "seeds");
     private static final List<String> OF_EACH_CHANGE = List.of("quick", "unit", "integration");
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Counts the statements of a node with the samples in the audit log of the server. A batch counts as one statement. */
 @NullMarked
 @Isolated("On a busy machine, more background work falls on each wire.")
-@Tag("cluster")
+@Tag("nightly")
 class CassandraCostScenario {
     private static final String STORE = "parvi.persistence.store";
     private static final int WARM_UP_SECONDS = 10;

@@ -90,7 +90,7 @@ final class DangerousCodeScenario {
         }
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     void receivers_that_hang_delay_no_other_delivery_and_one_full_heap_is_not_repeated() throws IOException {
         try (var site = new Site(TestStore.SQLITE, folder)) {

@@ -139,7 +139,7 @@ class EarlierProcessesScenario {
                 + " steps, " + shared + " on both releases");
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void later_runs_keep_their_keys_through_an_update_and_a_rollback() throws Exception {

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
 @NullMarked
-@Tag("cluster")
 class EarlierReleaseScenario {
     static final String FOLDER = "parvi.earlier-release";
 
@@ -86,11 +85,13 @@ class EarlierReleaseScenario {
         nodes.forEach(TestNode::kill);
     }
 
+    @Tag("cluster")
     @Test
     void a_rolling_update_and_a_rollback_on_sqlite_apply_no_transfer_twice() throws Exception {
         update(List.of("--data", folder.resolve("data").toString()), true);
     }
 
+    @Tag("nightly")
     @Test
     void a_rolling_update_on_postgres_applies_no_transfer_twice() throws Exception {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());

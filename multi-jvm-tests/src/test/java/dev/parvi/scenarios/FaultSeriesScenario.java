@@ -46,15 +46,15 @@ class FaultSeriesScenario {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
-    @Tag("nightly")
+    @Tag("cluster")
     @Test
-    void on_sqlite_too() throws Exception {
-        each_workload_keeps_its_guarantees(TestStore.SQLITE);
+    void on_cassandra_each_workload_keeps_its_guarantees() throws Exception {
+        each_workload_keeps_its_guarantees(TestStore.CASSANDRA);
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRES", "CASSANDRA"})
+    @EnumSource(names = {"SQLITE", "POSTGRES"})
     void each_workload_keeps_its_guarantees(TestStore kind) throws Exception {
         var arguments = Pockets.arguments(folder, ENTITIES);
         try (var site = new Site(kind, folder.resolve("source"));

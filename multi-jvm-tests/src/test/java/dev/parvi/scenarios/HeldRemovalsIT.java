@@ -35,7 +35,7 @@ class HeldRemovalsIT {
         site.close();
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     void an_erasure_waits_for_a_frozen_backup_and_goes_on_without_a_killed_one() throws Exception {
         var node = site.startNodesInThisJvm(1, Pockets.arguments(folder)).node("A");

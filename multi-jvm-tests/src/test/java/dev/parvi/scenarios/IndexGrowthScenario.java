@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lets the index of the drivers grow on Cassandra, with partitions that are full at two entries. */
 @NullMarked
-@Tag("cluster")
+@Tag("nightly")
 final class IndexGrowthScenario {
     private static final List<String> SMALL =
             List.of("--set=parvi-test.index-growth.entries-max=1", "--set=parvi-test.index-growth.interval=2s");

@@ -161,7 +161,7 @@ final class OneStoreScenario {
         assertThat(corrected.members()).isEqualTo(3);
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {

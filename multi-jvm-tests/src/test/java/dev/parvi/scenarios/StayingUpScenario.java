@@ -82,7 +82,7 @@ final class StayingUpScenario {
     }
 
     /** On SQLite the frozen node may hold the lock of the file, so that the other cannot evict it, and kills it. */
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     @ClusterTest(nodes = 2)
     void of_two_nodes_the_healthy_one_survives_although_it_has_the_higher_address(TestCluster cluster)

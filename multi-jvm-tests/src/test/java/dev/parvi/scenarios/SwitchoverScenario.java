@@ -36,7 +36,7 @@ class SwitchoverScenario {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     void from_sqlite_to_postgres() throws Exception {
         switchOver(TestStore.SQLITE, TestStore.POSTGRES);

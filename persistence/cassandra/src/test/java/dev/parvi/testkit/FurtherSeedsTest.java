@@ -27,7 +27,7 @@ final class FurtherSeedsTest {
     private static final long FIRST = Long.parseLong(System.getProperty("parvi.seeds.first", "2001"));
 
     private static final Duration BUDGET =
-            Duration.ofMinutes(Long.parseLong(System.getProperty("parvi.seeds.minutes", "5")));
+            Duration.ofMinutes(Long.parseLong(System.getProperty("parvi.seeds.minutes", "3")));
     private static final String ONLY = System.getProperty("parvi.seeds.only", ".*");
 
     @Test

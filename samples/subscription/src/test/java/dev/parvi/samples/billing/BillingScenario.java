@@ -56,7 +56,7 @@ final class BillingScenario {
         provider.close();
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     void a_rush_of_renewals_keeps_the_limit_and_charges_each_card_once() {
         rush(nodesOn(TestStore.SQLITE), 800, 20);

@@ -182,7 +182,7 @@ class ConsumerIT {
         }
     }
 
-    @Tag("cluster")
+    @Tag("nightly")
     @Test
     void workers_are_divided_when_all_nodes_ask_for_it_and_each_effect_happens_once() throws InterruptedException {
         divideAndKill();
