@@ -1,5 +1,6 @@
 package dev.parvi.metrics;
 
+import dev.parvi.tasks.LogBacklog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +52,12 @@ public final class NodeMetrics {
                     "parvi.dispatcher.delay", "Time that a new task waits for a thread")
             .withoutTags();
 
+    private static final Counter LOG_DROPPED = Kamon.counter(
+                    "parvi.log.dropped", "Lines for which the queue of the log had no room")
+            .withoutTags();
+
     private final Total commits = new Total(COMMITS);
+    private final Total logDropped = new Total(LOG_DROPPED);
     private final Map<String, Total> refused = new HashMap<>();
 
     public static void showRisk(String name, boolean isOpen) {
@@ -68,6 +74,7 @@ public final class NodeMetrics {
         commits.reach(figures.commits());
         QUEUED.update(figures.queued());
         STALLED.update(figures.stalled().toMillis());
+        logDropped.reach(LogBacklog.now().dropped());
         show(figures.http());
         JvmMetrics.OF_THIS_PROCESS.update();
     }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the principals of requests. If the client port is closed, refuses requests that the access rules do not permit. */
 public final class Callers {
     private static final String AUTHORIZATION = "authorization";
+    private static final String LOG_IS_FULL = "the audit log of this node has no room, because its output is not read";
     /** Pekko's scheduler refuses delays of several months. */
     private static final long STREAM_SECONDS_MAX = 86_400;
 
@@ -91,15 +92,21 @@ public final class Callers {
      */
     public CompletableFuture<Principal> signIn(
             HttpRequest request, Routes.Destination destination, PendingAnswer answer) {
-        if (audit.isOn())
-            answer.setAudit(outcome -> audit.write(
-                    destination.isChange(), answer.caller().id(), destination.action(), destination.entity(), outcome));
+        if (audit.isOn()) answer.setAudit(outcome -> audit(destination, outcome, answer));
+        if (!audit.hasRoom(destination.isChange())) throw Refusal.of(ProblemKind.NOT_SERVING, LOG_IS_FULL);
         if (!settings.isClosed() || answer.caller().isSignedIn())
             return CompletableFuture.completedFuture(answer.caller());
         var found = signIn.find(credentials(request, answer));
         if (!found.isDone())
             return found.handleAsync((principal, refused) -> accept(found, destination, answer), executor);
         return CompletableFuture.completedFuture(accept(found, destination, answer));
+    }
+
+    private void audit(Routes.Destination destination, String outcome, PendingAnswer answer) {
+        var caller = answer.caller().id();
+        if (answer.hasRun())
+            audit.write(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
+        else audit.writeRefused(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
     }
 
     private static Principal accept(
@@ -153,8 +160,9 @@ public final class Callers {
         if (settings.isClosed() && !answer.caller().isSignedIn()) throw unauthenticated();
     }
 
-    /** Logs a read that is one of several in a request. */
+    /** Logs a read that is one of several in a request. Throws a {@link Refusal} if the log has no room, so that the result is not shown. */
     public void auditRead(Routes.Destination destination, String outcome, PendingAnswer answer) {
+        if (!audit.hasRoom(false)) throw Refusal.of(ProblemKind.NOT_SERVING, LOG_IS_FULL);
         audit.write(false, answer.caller().id(), destination.action(), destination.entity(), outcome);
     }
 

@@ -143,7 +143,8 @@ public final class LiveStreams {
         if (destination == null) throw notWatchable();
         var last = new AtomicReference<>("");
         Consumer<String> audit = outcome -> {
-            if (!outcome.equals(last.getAndSet(outcome))) queries.callers().auditRead(destination, outcome, answer);
+            if (!outcome.equals(last.get())) queries.callers().auditRead(destination, outcome, answer);
+            last.set(outcome);
         };
         LiveValue.Subject subject;
         try {

@@ -51,6 +51,10 @@ public final class PendingAnswer {
         return filter.pathPrefix(request, client);
     }
 
+    HttpRequest request() {
+        return request;
+    }
+
     public Client client() {
         return client;
     }
@@ -110,6 +114,11 @@ public final class PendingAnswer {
         body = held;
     }
 
+    /** Returns whether the request was admitted, or has succeeded without needing that. */
+    public boolean hasRun() {
+        return permit != null || outcome.equals("ok");
+    }
+
     /** Returns whether the body is read, or being read. */
     public boolean hasBody() {
         return body != null;
@@ -119,9 +128,15 @@ public final class PendingAnswer {
     public void give(HttpResponse response) {
         if (permit != null) permit.end();
         if (body != null) body.forget();
-        promise.success(filtered(response));
+        var sent = filtered(response);
         try {
+            // The line is queued first, so that a drain which has waited for the response finds it.
             audit.accept(outcome);
+        } catch (RuntimeException | Error failure) {
+            LOG.error("A response could not be audited", failure);
+        }
+        promise.success(sent);
+        try {
             if (metrics != null) metrics.onAnswered(outcome, System.nanoTime() - startedNanos);
             span.end(outcome);
         } catch (RuntimeException | Error failure) {

@@ -1,5 +1,6 @@
 package dev.parvi.http.signin;
 
+import dev.parvi.tasks.LogBacklog;
 import java.util.Locale;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -25,6 +26,34 @@ public final class AuditLog {
         return kind != SecuritySettings.Audit.OFF;
     }
 
+    /** Returns false if a request must not run now, because the log has no room for its line. */
+    public boolean hasRoom(boolean isChange) {
+        return !logsExecuted(isChange) || LogBacklog.now().hasRoom();
+    }
+
+    /** Like {@link #hasRoom}, with further places that clients cannot take, so that operators can still inspect and stop the node. */
+    public boolean hasRoomForOperator(boolean isChange) {
+        return !logsExecuted(isChange) || LogBacklog.now().kept() < 2 * LogBacklog.KEPT_MAX;
+    }
+
+    private boolean logsExecuted(boolean isChange) {
+        return switch (kind) {
+            case OFF -> false;
+            case CHANGES -> isChange;
+            case ALL -> true;
+        };
+    }
+
+    /** Writes the line of a request that has run, if the settings ask for it. Unless the request was denied, the line is never dropped. */
+    public void write(boolean isChange, String principal, String action, String entity, String outcome) {
+        write(isChange, !REFUSED.contains(outcome), principal, action, entity, outcome);
+    }
+
+    /** Writes the line of a request that has not run. It may be dropped, so that refused requests cannot fill the log. */
+    public void writeRefused(boolean isChange, String principal, String action, String entity, String outcome) {
+        write(isChange, false, principal, action, entity, outcome);
+    }
+
     /**
      * Writes a line if the settings ask for it.
      *
@@ -33,18 +62,15 @@ public final class AuditLog {
      * @param entity type and id, the type if the request concerns all its entities, or empty if it concerns the node
      * @param outcome {@code ok}, {@code replayed} or the code of a problem
      */
-    public void write(boolean isChange, String principal, String action, String entity, String outcome) {
-        var isWanted = switch (kind) {
-            case OFF -> false;
-            case CHANGES -> isChange || REFUSED.contains(outcome);
-            case ALL -> true;
-        };
-        if (!isWanted) return;
+    private void write(
+            boolean isChange, boolean isKept, String principal, String action, String entity, String outcome) {
+        if (!logsExecuted(isChange || REFUSED.contains(outcome))) return;
         var name = principal.isEmpty() ? "anonymous" : quoted(principal);
         var line = LOG.atInfo()
                 .addKeyValue("principal", principal)
                 .addKeyValue("action", action)
                 .addKeyValue("outcome", outcome);
+        if (isKept) line = line.addMarker(LogBacklog.KEPT);
         if (entity.isEmpty()) line.log("{} {}: {}", name, quoted(action), outcome);
         else line.addKeyValue("entity", entity).log("{} {} {}: {}", name, quoted(action), quoted(entity), outcome);
     }

@@ -248,11 +248,12 @@ public final class ManagementServer implements AutoCloseable {
     private Answer answer(Request request, Route route) {
         try {
             var principal = operators.require(route.role, request);
+            operators.requireRoomInLog(principal, request);
             var answer = route.handler.apply(request);
-            operators.audit(principal, request, answer);
+            operators.audit(principal, request, answer, true);
             return answer;
         } catch (OperatorGuard.Refused refused) {
-            operators.audit(refused.principal(), request, refused.answer());
+            operators.audit(refused.principal(), request, refused.answer(), false);
             return refused.answer();
         }
     }

@@ -59,8 +59,16 @@ final class OperatorGuard {
                 principal);
     }
 
+    /** Throws {@link Refused} if the audit log has no room for the line of the request. */
+    void requireRoomInLog(Principal principal, Request request) {
+        if (OPEN.contains(request.uri().getPath()) || audit.hasRoomForOperator(!READING.contains(request.method())))
+            return;
+        throw new Refused(
+                503, "not-serving", "The audit log has no room, because the output is not read.", "", principal);
+    }
+
     /** Writes a line to the audit log if the settings ask for it. Probes and metrics are not logged. */
-    void audit(Principal principal, Request request, Answer answer) {
+    void audit(Principal principal, Request request, Answer answer, boolean hasRun) {
         if (!audit.isOn() || OPEN.contains(request.uri().getPath())) return;
         var outcome = switch (answer.status()) {
             case 401 -> "unauthenticated";
@@ -68,7 +76,9 @@ final class OperatorGuard {
             default -> answer.status() < 400 ? "ok" : "status " + answer.status();
         };
         var route = request.method() + " " + request.uri().getPath();
-        audit.write(!READING.contains(request.method()), principal.id(), route, "", outcome);
+        var isChange = !READING.contains(request.method());
+        if (hasRun) audit.write(isChange, principal.id(), route, "", outcome);
+        else audit.writeRefused(isChange, principal.id(), route, "", outcome);
     }
 
     private Principal principal(Request request) {

@@ -54,6 +54,8 @@ final class HeapWatch {
     @SuppressWarnings("UnusedVariable")
     private static volatile byte @Nullable [] reserve;
 
+    private static volatile boolean isEnding;
+
     private HeapWatch() {}
 
     static void start() {
@@ -75,7 +77,8 @@ final class HeapWatch {
             var collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
                     .filter(collector -> !collector.getName().endsWith("Cycles"))
                     .toArray(GarbageCollectorMXBean[]::new);
-            for (var windows = 0; windows < FAILURES_MAX; ) windows = isThrashing(collectors) ? windows + 1 : 0;
+            for (var windows = 0; windows < FAILURES_MAX && !isEnding; )
+                windows = isThrashing(collectors) ? windows + 1 : 0;
             terminate();
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -114,7 +117,7 @@ final class HeapWatch {
 
     private static void watch(SoftReference<Object> sentinel) {
         var failures = 0;
-        while (failures < FAILURES_MAX) {
+        while (failures < FAILURES_MAX && !isEnding) {
             try {
                 Thread.sleep(failures == 0 ? INTERVAL.toMillis() : AGAIN_AFTER.toMillis());
                 var hadError = sentinel.get() == null;
@@ -129,11 +132,15 @@ final class HeapWatch {
         terminate();
     }
 
+    /** The write blocks if nobody reads the output, so the other watching thread follows without one. */
     private static void terminate() {
         reserve = null;
+        var isFirst = !isEnding;
+        isEnding = true;
         try {
-            OUTPUT.write(LAST_WORDS);
-        } catch (IOException ignored) {
+            if (isFirst) OUTPUT.write(LAST_WORDS);
+            else Thread.sleep(INTERVAL.toMillis());
+        } catch (IOException | InterruptedException ignored) {
             // The exit code reports the failure as well.
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);

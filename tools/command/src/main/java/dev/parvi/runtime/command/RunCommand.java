@@ -63,6 +63,7 @@ final class RunCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     private final AtomicReference<@Nullable Node> running = new AtomicReference<>();
+    private volatile BooleanSupplier flushLog = () -> true;
     private volatile BooleanSupplier stopStandby = () -> false;
     private volatile EntityJars jars = EntityJars.NONE;
 
@@ -79,13 +80,24 @@ final class RunCommand implements Callable<Integer> {
         if (stopWithParent) watchParent();
         var layers = options.layers();
         var settings = NodeSettings.from(layers.effective());
-        LogSetup.install(settings.log(), settings.name());
-        if (!settings.entityFolders().isEmpty()) jars = EntityJars.copy(settings.entityFolders(), settings.data());
+        flushLog = LogSetup.installForNode(settings);
         try {
+            if (!settings.entityFolders().isEmpty()) jars = EntityJars.copy(settings.entityFolders(), settings.data());
             return run(layers, UserCode.load(layers, EntityCatalog.loaderOrSamples(jars.folders())));
+        } catch (RuntimeException failure) {
+            jars.close();
+            // The message of the failure would block too, if both outputs have the same reader.
+            if (!flushLog.getAsBoolean())
+                Runtime.getRuntime().halt(exitOf(failure).code());
+            throw failure;
         } finally {
             jars.close();
+            flushLog.getAsBoolean();
         }
+    }
+
+    private static StartFailure.Exit exitOf(RuntimeException failure) {
+        return failure instanceof StartFailure explained ? explained.exit() : StartFailure.Exit.FAULT;
     }
 
     private int run(LayeredSettings layers, UserCode code) {
@@ -110,8 +122,10 @@ final class RunCommand implements Callable<Integer> {
     /** Ends with exit code 0 instead of the JVM's 143, so that a supervisor can distinguish a stop from a crash. */
     private void drainAndHalt() {
         var node = running.getAndSet(null);
-        if (node == null && !stopStandby.getAsBoolean()) return;
+        var isOwnStop = node != null || stopStandby.getAsBoolean();
         var exit = node == null || node.stop() ? StartFailure.Exit.OK : StartFailure.Exit.FAULT;
+        flushLog.getAsBoolean();
+        if (!isOwnStop) return;
         jars.close();
         Runtime.getRuntime().halt(exit.code());
     }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.LayoutBase;
@@ -15,6 +16,8 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.management.Json;
+import dev.parvi.tasks.LogBacklog;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -24,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,14 +54,39 @@ public final class LogSetup {
 
     private LogSetup() {}
 
-    /** Replaces the logging configuration, unless the user has specified a logback file. */
-    public static void install(NodeSettings.LogStyle style, String node) {
-        install(layout(style, node));
+    /**
+     * Configures the log of a node, for which no thread waits. Does nothing if the user has specified a logback file.
+     *
+     * @return must be called before the process ends. It writes the waiting lines, and returns false if the output is blocked
+     */
+    public static BooleanSupplier installForNode(NodeSettings settings) {
+        var layout = layout(settings.log(), settings.name());
+        var folder = settings.data().resolve("unwritten-audit");
+        var log = new QueuedLog(layout, System.out, folder);
+        if (!install(layout, log)) return () -> true;
+        LogBacklog.readFrom(log::backlog);
+        try {
+            log.addSaved();
+        } catch (IOException failure) {
+            LoggerFactory.getLogger(LogSetup.class).warn("The audit lines in {} cannot be read", folder, failure);
+        }
+        return log::flush;
     }
 
     private static void install(Layout<ILoggingEvent> layout) {
-        if (System.getProperty("logback.configurationFile") != null) return;
-        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
+        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setLayout(layout);
+        encoder.start();
+        var console = new ConsoleAppender<ILoggingEvent>();
+        console.setEncoder(encoder);
+        install(layout, console);
+    }
+
+    /** Returns false if the user's configuration stays. */
+    private static boolean install(Layout<ILoggingEvent> layout, Appender<ILoggingEvent> output) {
+        if (System.getProperty("logback.configurationFile") != null) return false;
+        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return false;
         // A reset is not thread-safe, and tests run several commands and nodes in one JVM.
         synchronized (context) {
             context.reset();
@@ -72,23 +101,17 @@ public final class LogSetup {
 
         layout.setContext(context);
         layout.start();
-        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
-        encoder.setContext(context);
-        encoder.setCharset(StandardCharsets.UTF_8);
-        encoder.setLayout(layout);
-        encoder.start();
-        var console = new ConsoleAppender<ILoggingEvent>();
-        console.setContext(context);
-        console.setEncoder(encoder);
-        console.start();
+        output.setContext(context);
+        output.start();
 
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
-        root.addAppender(console);
+        root.addAppender(output);
         QUIETER.forEach((logger, level) -> context.getLogger(logger).setLevel(level));
         // Entities and consumers of users may log with System.Logger.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+        return true;
     }
 
     /** Returns the lowest level that is shown for this logger. */
@@ -122,7 +145,7 @@ public final class LogSetup {
 
     /** Configures logging for commands that print a result: only warnings and errors are shown. */
     public static void installForAnswers() {
-        install(NodeSettings.LogStyle.HUMAN, "");
+        install(new HumanLayout());
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         // Errors of the driver are part of the command's result.
