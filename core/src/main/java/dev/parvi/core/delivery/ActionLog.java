@@ -280,4 +280,8 @@ public final class ActionLog {
             isRenumbered |= entry.getRenumbered();
         }));
     }
+
+    String consumer() {
+        return consumer;
+    }
 }

@@ -1,10 +1,12 @@
 package dev.parvi.core.delivery;
 
 import dev.parvi.core.delivery.DurableStep.Attempt;
+import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.time.Moment;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.StepResult;
 import java.time.Duration;
@@ -32,6 +34,8 @@ final class StepRun {
 
     /** Like {@link #WITH_NAME}, for a key that was replaced by its digest. */
     static final String WITH_DIGEST = "shortened";
+
+    private static final Duration PAUSE_WHILE_HANGING = Duration.ofSeconds(10);
 
     private final WorkerHost host;
     private final Activity delivery;
@@ -118,12 +122,20 @@ final class StepRun {
     /** Returns whether the step may begin with this permit. Otherwise it ends the delivery until it has one. */
     boolean isAdmitted(@Nullable StepTicket permit) {
         host.beforeStep();
+        if (HangingSteps.OF_PROCESS.isFull(name())) {
+            attempt = host.watch(CompletableFuture.failedFuture(new StepWaits(null, PAUSE_WHILE_HANGING)));
+            return false;
+        }
         var limit = step.limit();
         if (limit.isEmpty()
                 || permit != null && permit.limit().equals(limit.get().name())) return true;
         host.limits().define(limit.get(), host.observer()::onAdvice);
         attempt = host.watch(CompletableFuture.failedFuture(new StepWaits(limit.get(), Duration.ZERO)));
         return false;
+    }
+
+    private HangingSteps.Step name() {
+        return new HangingSteps.Step(actions.consumer(), step.name());
     }
 
     boolean isLimited() {
@@ -143,26 +155,37 @@ final class StepRun {
         var activity = delivery.step(step.name());
         var unused = started.whenComplete((ended, failure) -> activity.end(failure == null ? ended.cause() : failure));
         var isTaken = new AtomicBoolean();
+        var thread = HangingSteps.OF_PROCESS.attemptOf(name());
         var interruptThread = host.runIsolated(() -> {
-            if (!isTaken.getAndSet(true)) activity.run(() -> run(permit, activity, started));
+            if (!isTaken.getAndSet(true)) activity.run(() -> run(permit, activity, started, thread));
         });
         interrupt = () -> {
-            if (!isTaken.getAndSet(true) && permit != null) permit.close();
+            thread.onGivenUp();
+            var hasBegun = isTaken.getAndSet(true);
+            if (permit != null && hasBegun) permit.abandon();
+            else if (permit != null) permit.close();
             interruptThread.run();
         };
     }
 
-    private void run(@Nullable StepTicket permit, Activity activity, CompletableFuture<Attempt> started) {
+    private void run(
+            @Nullable StepTicket permit,
+            Activity activity,
+            CompletableFuture<Attempt> started,
+            HangingSteps.Attempt thread) {
         var length = host.lengthOf(step.name());
         var isTooLong = length.compareTo(step.timeout()) > 0;
         if (permit != null) permit.begin();
+        thread.onBegun();
         try {
             var ended = step.run(number, activity.traceparent());
             started.complete(isTooLong ? step.timedOut(number) : ended);
         } catch (InterruptedException | RuntimeException | Error failure) {
+            MemoryErrors.note(failure);
             if (permit != null && failure instanceof StepWaits waits) permit.pauseLimit(host.withJitter(waits.pause()));
             started.completeExceptionally(failure);
         } finally {
+            thread.onReturned();
             if (permit != null) permit.closeAfter(isTooLong ? step.timeout() : length);
         }
     }

@@ -7,11 +7,13 @@ import dev.parvi.protobuf.LimitTicket;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +38,9 @@ final class LimitQueue {
 
     /** The tickets that have left their line, by id. */
     private final Map<Long, StepTicket> active = new LinkedHashMap<>();
+
+    /** The tickets whose attempts were given up, but still run. {@link HangingSteps} bounds them. */
+    private final Set<StepTicket> abandoned = new LinkedHashSet<>();
 
     private LimitRule defined = LimitRule.getDefaultInstance();
     private long pausedUntil;
@@ -92,7 +97,12 @@ final class LimitQueue {
 
     void remove(StepTicket ticket) {
         waiting.remove(ticket);
+        abandoned.remove(ticket);
         if (active.remove(ticket.id) == null) (ticket.isUrgent ? urgent : usual).remove(ticket);
+    }
+
+    void abandon(StepTicket ticket) {
+        if (ticket.hasPermit() && active.remove(ticket.id) != null) abandoned.add(ticket);
     }
 
     /** Returns the tickets that are now among the next. */
@@ -147,7 +157,10 @@ final class LimitQueue {
 
     LimitDemand demand(long uptime, long millis) {
         var demand = LimitDemand.newBuilder();
-        for (var ticket : active.values())
+        var rule = defined.toBuilder().mergeFrom(configured).build();
+        var counted = new ArrayList<>(active.values());
+        if (rule.getAtOnce() > 0) counted.addAll(abandoned);
+        for (var ticket : counted)
             if (ticket.stage != LimitTicket.Stage.PREPARING)
                 demand.addTicketsBuilder()
                         .setId(ticket.id)
@@ -157,7 +170,7 @@ final class LimitQueue {
                         .setSinceMillis(ticket.sinceMillis);
         demand.getStateBuilder()
                 .setName(name)
-                .setRule(defined.toBuilder().mergeFrom(configured))
+                .setRule(rule)
                 .setWaiting(waiting.size())
                 .setUsed(isUsed)
                 .setOldestWaitMillis(waiting.isEmpty() ? 0 : Math.max(0, millis - waiting.first().sinceMillis))

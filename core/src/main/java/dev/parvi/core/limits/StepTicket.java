@@ -60,6 +60,11 @@ public final class StepTicket {
         limits.change(now -> queue.remove(this));
     }
 
+    /** Frees the place of an attempt that is given up. Until {@link #close}, it still counts for the {@code atOnce} of its limit. */
+    public void abandon() {
+        limits.change(now -> queue.abandon(this));
+    }
+
     public void closeAfter(Duration time) {
         limits.host().after(time, this::close);
     }

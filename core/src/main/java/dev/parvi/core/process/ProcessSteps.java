@@ -1,6 +1,7 @@
 package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.LimitRules;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
@@ -93,11 +94,18 @@ final class ProcessSteps {
     }
 
     private <T> T run(Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo) {
-        var begun = begin(step, asked, undo, needsTask(step));
+        var begun = begin(step, asked, undo, needsTask(step) || hangsTooOften(asked));
         waits.all(List.of(begun.place));
         var result = begun.result(false);
         scope.run().settle(begun.place);
         return result;
+    }
+
+    /** Such a step waits as a task, in which it takes no thread. */
+    private boolean hangsTooOften(ProcessCall.Builder asked) {
+        return engine.hasJournal()
+                && HangingSteps.OF_PROCESS.isFull(
+                        new HangingSteps.Step(scope.start().process().type().name(), asked.getName()));
     }
 
     void undo(RuntimeException failure) {

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.RetryAfter;
@@ -9,6 +10,7 @@ import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.ProcessCall;
@@ -34,6 +36,7 @@ final class StepCode {
     private final ProcessSteps.Request<?> step;
     private final StepProgress progress;
     private final ProcessEngine engine;
+    private final HangingSteps.Attempt attempt;
     private volatile @Nullable Throwable thrown;
     private volatile long reactsUntil = Long.MIN_VALUE;
 
@@ -44,6 +47,8 @@ final class StepCode {
         this.step = step;
         this.progress = new StepProgress(scope.start(), call);
         this.engine = ProcessEngine.of(scope.start().state());
+        this.attempt = HangingSteps.OF_PROCESS.attemptOf(
+                new HangingSteps.Step(scope.start().process().type().name(), call.getName()));
     }
 
     ProcessSteps.Request<?> step() {
@@ -56,6 +61,15 @@ final class StepCode {
 
     /** Runs the code on this thread, and returns its outcome. Throws what is no attempt: an error, an interruption, or a result that cannot be stored. */
     ProcessCall run() throws InterruptedException {
+        attempt.onBegun();
+        try {
+            return outcome();
+        } finally {
+            attempt.onReturned();
+        }
+    }
+
+    private ProcessCall outcome() throws InterruptedException {
         Object returned;
         try (var ignored = ContextLoader.of(scope.start().process().getClass());
                 var marked = ThreadRole.OTHER.enter()) {
@@ -64,6 +78,7 @@ final class StepCode {
         } catch (InterruptedException stopped) {
             throw stopped;
         } catch (Exception failure) {
+            MemoryErrors.note(failure);
             var cause = Failures.cause(failure);
             thrown = cause;
             if (engine.hasJournal()
@@ -89,6 +104,7 @@ final class StepCode {
     }
 
     void interrupt(Runnable ofThread) {
+        attempt.onGivenUp();
         reactsUntil = host.tick().after(REACTS_WITHIN);
         ofThread.run();
     }

@@ -1,6 +1,7 @@
 package dev.parvi.core.process;
 
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
@@ -89,7 +90,7 @@ final class TaskAttempt implements StepTicket.Holder {
 
     /** Steps without a limit share one that has the name of their worker, and no numbers. Long ones have another, or they could take all its threads. */
     private void enqueue() {
-        if (host.quarantine(worker.process().name(), entity) != null) {
+        if (host.quarantine(worker.process().name(), entity) != null || hangsTooOften()) {
             after(WATCHED_EVERY, this::enqueue);
             return;
         }
@@ -99,6 +100,11 @@ final class TaskAttempt implements StepTicket.Holder {
                 ? task.getLimit()
                 : LimitUse.newBuilder().setName(shared).build();
         ticket = host.limits().enqueue(limit, task.getSinceMillis(), this);
+    }
+
+    private boolean hangsTooOften() {
+        return HangingSteps.OF_PROCESS.isFull(
+                new HangingSteps.Step(worker.process().type().name(), listed.getName()));
     }
 
     /** Takes what the process now has at the place of the step. Returns false if this object has nothing more to do. */
@@ -133,6 +139,11 @@ final class TaskAttempt implements StepTicket.Holder {
 
     @Override
     public void onNext(StepTicket next) {
+        if (hangsTooOften()) {
+            closeTicket();
+            enqueue();
+            return;
+        }
         stage = Stage.CLAIMING;
         claim = ProcessClaim.newBuilder()
                 .setNode(host.nodeId())
@@ -294,6 +305,7 @@ final class TaskAttempt implements StepTicket.Holder {
     }
 
     private void finish(ProcessReport.Builder report) {
+        if (ticket != null) ticket.abandon();
         stage = Stage.OVER;
         cancelAlarm.run();
         var unused =

@@ -131,6 +131,7 @@ public final class Tasks {
                 .filter(call -> call.getTask().hasClaim() || needsAttempt(state, call))
                 .map(call -> ProcessCall.newBuilder()
                         .setPlace(call.getPlace())
+                        .setName(call.getName())
                         .setDigest(identityOf(call))
                         .setTask(call.getTask().toBuilder().clearFault().setStops(isStopping(state, call)))
                         .build())

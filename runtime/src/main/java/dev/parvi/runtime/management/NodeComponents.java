@@ -1,5 +1,6 @@
 package dev.parvi.runtime.management;
 
+import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.Limits;
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.metrics.MetricsPage;
@@ -15,6 +16,7 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.restore.RestoreWatch;
 import dev.parvi.sharding.ShardedEntities;
+import dev.parvi.tasks.LogBacklog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,7 @@ public record NodeComponents(
                 new ArrayList<>(new ClusterFindings(inStore.id(), expected).of(inStore.view(), roster, Instant.now()));
         findings.addAll(ClusterFindings.ofCode(roster, inStore.pauses()));
         findings.addAll(ClusterFindings.ofTypesWithoutCoordinator(entities.typesWithoutCoordinator()));
+        findings.addAll(JvmFindings.of(LogBacklog.now(), HangingSteps.OF_PROCESS.reports()));
         return findings;
     }
 
