@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.EntityCalls;
+import dev.parvi.http.calls.LongReplies;
 import dev.parvi.http.calls.RequestMessages;
 import dev.parvi.http.calls.ReservedIds;
 import dev.parvi.http.calls.Retries;
@@ -105,8 +106,19 @@ public final class HttpApiServer {
         var callers = new Callers(signIn, settings, system.dispatcher());
         var reserved = new ReservedIds(routes, history);
         var calls = new EntityCalls(
-                client, history, messages, bodies, settings, answers, retries, admissionFilter, callers, reserved);
-        var listReplies = new ListReplies(system, client, messages, settings, answers, retries, callers);
+                client,
+                history,
+                messages,
+                bodies,
+                settings,
+                answers,
+                retries,
+                admissionFilter,
+                callers,
+                reserved,
+                new LongReplies(settings.connections().answersBytesMax() / 4, system.dispatcher()));
+        var listReplies =
+                new ListReplies(system, client, messages, settings, answers, retries, callers, admissionFilter);
         var lists = new ListReads(history, listReplies, settings, callers);
         var queries = new LiveQueries(client, messages, retries, callers, answers);
         var live = new LiveStreams(routes, streams, new Watches(history, system.dispatcher()), queries, lists, bodies);

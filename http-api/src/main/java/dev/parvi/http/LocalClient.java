@@ -204,6 +204,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         }
         admission.enter(
                 Admission.Work.TIMED,
+                command::principal,
                 settings.waiting().attemptTimeout().dividedBy(2),
                 permit -> {
                     var unused = entities.ask(command).thenAccept(outcome -> {

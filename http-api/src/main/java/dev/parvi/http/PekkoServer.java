@@ -68,7 +68,8 @@ final class PekkoServer {
                 // Node.js sends a body as one chunk.
                 .withMaxChunkSize(Math.max(pekko.maxChunkSize(), BodyReader.framedBytesMax(limits.bodyBytesMax())))
                 .withMaxHeaderValueLength(limits.headerBytesMax())
-                .withMaxHeaderCount(limits.headersMax())
+                // Pekko refuses a request that reaches this number.
+                .withMaxHeaderCount(limits.headersMax() + 1)
                 .withIncludeTlsSessionInfoHeader(settings.tls().clientCertificates() != ClientCertificates.OFF)
                 // Parvi parses the few headers that it uses from their raw values. An invalid header of a client must
                 // not log a warning.
@@ -112,7 +113,8 @@ final class PekkoServer {
                     "the request target is longer than "
                             + settings.parserSettings().maxUriLength() + " bytes";
                 case HEADERS_TOO_LARGE ->
-                    "a request may have " + settings.parserSettings().maxHeaderCount() + " headers, each value up to "
+                    "a request may have " + (settings.parserSettings().maxHeaderCount() - 1)
+                            + " headers, each value up to "
                             + settings.parserSettings().maxHeaderValueLength() + " bytes";
                 default ->
                     status.intValue() == 505

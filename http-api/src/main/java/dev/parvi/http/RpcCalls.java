@@ -167,7 +167,7 @@ final class RpcCalls {
     }
 
     private CompletableFuture<byte[]> read(Call call) {
-        admissionFilter.requireCapacity();
+        admissionFilter.requireCapacity(call.answer);
         var timeout = RpcProtocol.headOf(call.request, settings).timeout();
         return call.protocol.message(call.request, timeout, bodies, call.answer);
     }
@@ -219,7 +219,7 @@ final class RpcCalls {
         return callers.signIn(
                         call.request, new Routes.OtherRequest("describe services", AccessRule.SIGNED_IN), call.answer)
                 .thenApply(caller -> {
-                    admissionFilter.requireCapacity();
+                    admissionFilter.requireCapacity(call.answer);
                     var answers = call.request
                             .entity()
                             .getDataBytes()

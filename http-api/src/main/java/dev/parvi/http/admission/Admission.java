@@ -8,18 +8,29 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Limits the requests that a node accepts: it processes as many at once as it can answer in time, queues a few more for a short time, and
  * refuses the others with a delay for the retry.
  */
 public final class Admission {
-    /** Whether the latency of a request indicates the load. */
+    /** The kinds of requests. */
     public enum Work {
-        /** Its latency indicates the load of the node. */
-        TIMED,
-        /** Its latency has other reasons, such as a large page from the store. */
-        UNTIMED
+        /** A command or query, whose latency indicates the load of the node. */
+        TIMED(1),
+        /** A small lookup or a wait, whose latency has other reasons. */
+        UNTIMED(1),
+        /** A page of events or entities, or totals. One can cost as much as a thousand commands, so they have places of their own. */
+        PAGE(1),
+        /** A page of entities, each of which gets a query. */
+        PAGE_WITH_QUERIES(8);
+
+        final int places;
+
+        Work(int places) {
+            this.places = places;
+        }
     }
 
     /** Bodies up to this length do not count towards the limit of long bodies, so that long bodies cannot block short ones. */
@@ -29,8 +40,9 @@ public final class Admission {
 
     private final AdmissionSettings settings;
     private final Counters counters = new Counters();
-    private final AdaptiveLimit limit;
+
     private final RequestLimiter limiter;
+    private final RequestLimiter pages;
     private final BusyTimer sweeps;
     private final AtomicLong bodyBytes = new AtomicLong();
     private final Rates<String> entities;
@@ -43,10 +55,13 @@ public final class Admission {
      */
     public Admission(AdmissionSettings settings, Executor executor, Consumer<Runnable> afterPause) {
         this.settings = settings;
-        this.limit = new AdaptiveLimit(settings, System.nanoTime());
-        this.limiter = new RequestLimiter(settings, limit, executor);
+
+        this.limiter = new RequestLimiter(settings, executor);
+        this.pages = new RequestLimiter(settings.ofPages(), executor);
         this.sweeps = new BusyTimer(
-                afterPause, limiter::hasQueue, BackgroundTask.guarded("request-queue", () -> sweep(System.nanoTime())));
+                afterPause,
+                () -> limiter.hasQueue() || pages.hasQueue(),
+                BackgroundTask.guarded("request-queue", () -> sweep(System.nanoTime())));
         this.entities = new Rates<>(settings.entityRateMax(), settings.ratesMax());
         this.principals = new Rates<>(settings.principalRateMax(), settings.ratesMax());
         this.callers = new Rates<>(settings.sourceRateMax(), settings.ratesMax());
@@ -62,11 +77,22 @@ public final class Admission {
     public void requireRate(String principal, Client client, String forwarded) {
         if (!principal.isEmpty() && !principals.isOff())
             requireRate(principals, principal, settings.principalRateMax());
-        else if (!callers.isOff())
-            requireRate(
-                    callers,
-                    Source.of(settings.proxies().clientOf(client.address(), forwarded)),
-                    settings.sourceRateMax());
+        else if (!callers.isOff()) requireRate(callers, sourceOf(client, forwarded), settings.sourceRateMax());
+    }
+
+    /** Counts the queries of a list like requests of its caller, whose later requests are then refused for a while. */
+    public void chargeRate(String principal, Client client, String forwarded, int queries) {
+        if (!principal.isEmpty() && !principals.isOff()) principals.charge(principal, queries, System.nanoTime());
+        else if (!callers.isOff()) callers.charge(sourceOf(client, forwarded), queries, System.nanoTime());
+    }
+
+    /** Returns what the requests of one caller have in common. */
+    public Object callerOf(String principal, Client client, String forwarded) {
+        return principal.isEmpty() ? sourceOf(client, forwarded) : principal;
+    }
+
+    private Source sourceOf(Client client, String forwarded) {
+        return Source.of(settings.proxies().clientOf(client.address(), forwarded));
     }
 
     private <K> void requireRate(Rates<K> rates, K caller, double max) {
@@ -92,24 +118,30 @@ public final class Admission {
     }
 
     /** Throws {@link NotAdmitted} if neither a slot nor a place in the queue is available. Called before a body is read. */
-    public void requireCapacity() {
-        if (!limiter.hasCapacity()) throw overloaded();
+    public void requireCapacity(Supplier<Object> caller) {
+        if (!limiter.hasCapacity(caller)) throw overloaded();
     }
 
     /**
      * Accepts a request. Calls {@code onPermit} once with a permit, immediately or within the maximum wait of the queue and the client's
      * timeout, and otherwise {@code onRefused}.
      */
-    public void enter(Work work, Duration maxWait, Consumer<Permit> onPermit, Consumer<NotAdmitted> onRefused) {
-        var isTimed = work == Work.TIMED;
-        if (!limiter.enter(isTimed, System.nanoTime(), maxWait, onPermit, () -> onRefused.accept(overloaded())))
+    public void enter(
+            Work work,
+            Supplier<Object> caller,
+            Duration maxWait,
+            Consumer<Permit> onPermit,
+            Consumer<NotAdmitted> onRefused) {
+        var places = work == Work.PAGE || work == Work.PAGE_WITH_QUERIES ? pages : limiter;
+        if (!places.enter(work, caller, maxWait, onPermit, () -> onRefused.accept(overloaded())))
             onRefused.accept(overloaded());
-        else if (limiter.hasQueue()) sweeps.onBusy();
+        else if (places.hasQueue()) sweeps.onBusy();
     }
 
     /** Refuses requests that have waited too long. */
     void sweep(long nowNanos) {
         limiter.sweep(nowNanos);
+        pages.sweep(nowNanos);
     }
 
     /**
@@ -134,7 +166,13 @@ public final class Admission {
     }
 
     public Load load() {
-        return limiter.load();
+        var calls = limiter.load();
+        var reads = pages.load();
+        return new Load(
+                calls.requests() + reads.requests(),
+                calls.running() + reads.requests() - reads.queued(),
+                calls.queued() + reads.queued(),
+                calls.limit());
     }
 
     /** Returns the numbers of refused requests since the start, by reason. */

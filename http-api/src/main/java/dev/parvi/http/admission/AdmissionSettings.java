@@ -1,6 +1,7 @@
 package dev.parvi.http.admission;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.store.HeapSettings;
 import java.time.Duration;
 
 /**
@@ -29,6 +30,10 @@ public record AdmissionSettings(
         double principalRateMax,
         int ratesMax,
         Proxies proxies) {
+    private static final int PAGES_MIN = 64;
+    private static final int PAGES_PER_PROCESSOR = 16;
+    private static final int PAGES_WAIT_FACTOR = 10;
+
     public AdmissionSettings {
         require(requestsMax > 0, "requests-max", "must be positive", requestsMax);
         require(
@@ -55,13 +60,32 @@ public record AdmissionSettings(
                 http.getInt("queue-max"),
                 http.getDuration("queue-wait"),
                 http.getDuration("latency-target"),
-                http.getBytes("bodies-bytes-max"),
+                HeapSettings.bytes(http, "bodies-bytes-max", 16, 2 * http.getBytes("body-bytes-max"), 32 << 20),
                 http.getDouble("rates.entity-max"),
                 http.getDouble("rates.source-max"),
                 http.getDouble("rates.principal-max"),
                 http.getInt("rates.entries-max"),
                 Proxies.of(http.getStringList("proxies"), http.getString("proxies-header"))
                         .withPathPrefix(http.getString("path-prefix")));
+    }
+
+    /** Returns the limits of pages. They take longer than commands, so they may also wait longer. */
+    AdmissionSettings ofPages() {
+        var places = Math.min(
+                requestsMax,
+                Math.max(PAGES_MIN, PAGES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors()));
+        return new AdmissionSettings(
+                places,
+                places,
+                queueMax,
+                queueWait.multipliedBy(PAGES_WAIT_FACTOR),
+                latencyTarget,
+                bodiesBytesMax,
+                entityRateMax,
+                sourceRateMax,
+                principalRateMax,
+                ratesMax,
+                proxies);
     }
 
     private static void require(boolean fulfilled, String key, String rule, Object value) {

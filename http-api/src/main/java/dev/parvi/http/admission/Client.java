@@ -10,6 +10,11 @@ public interface Client {
     /** Returns the address of the last hop, such as a proxy. */
     InetAddress address();
 
+    /** Returns whether the node holds so many unsent responses, for any client, that it should build no further long one now. */
+    default boolean isOutputFull() {
+        return false;
+    }
+
     /** Returns whether the connection has carried bytes that would make Pekko miss the end of a line in a head. */
     default boolean mayHideLineEnd() {
         return false;

@@ -9,13 +9,13 @@ public final class Permit {
     private static final int ENDED = 2;
 
     private final RequestLimiter limiter;
-    private final boolean isTimed;
+    private final Admission.Work work;
     private final long startedNanos;
     private final AtomicInteger phase = new AtomicInteger(WORKS);
 
-    Permit(RequestLimiter limiter, boolean isTimed, long startedNanos) {
+    Permit(RequestLimiter limiter, Admission.Work work, long startedNanos) {
         this.limiter = limiter;
-        this.isTimed = isTimed;
+        this.work = work;
         this.startedNanos = startedNanos;
     }
 
@@ -24,13 +24,13 @@ public final class Permit {
      * towards the total number of requests.
      */
     public void waits() {
-        if (phase.compareAndSet(WORKS, WAITS)) limiter.leaveWork();
+        if (phase.compareAndSet(WORKS, WAITS)) limiter.leaveWork(work);
     }
 
     /** Ends the request. Repeated calls have no effect. */
     public void end() {
         var before = phase.getAndSet(ENDED);
-        if (before == WORKS) limiter.endWork(isTimed, startedNanos);
+        if (before == WORKS) limiter.endWork(work, startedNanos);
         if (before == WAITS) limiter.end();
     }
 }

@@ -46,6 +46,14 @@ final class Rates<K> {
         }
     }
 
+    /** Takes tokens for work that has begun, even if there are none. */
+    void charge(K key, int tokens, long nowNanos) {
+        var stripe = stripes.get(Math.floorMod(spread(key.hashCode()), STRIPES));
+        synchronized (stripe) {
+            stripe.computeIfPresent(key, (same, full) -> (full - nowNanos > 0 ? full : nowNanos) + tokens * nanosEach);
+        }
+    }
+
     private void forgetEldest(LinkedHashMap<K, Long> stripe) {
         var keys = stripe.keySet().iterator();
         keys.next();

@@ -1,15 +1,15 @@
 package dev.parvi.http.admission;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Limits the number of running requests, with a short queue in front. A refusal costs nearly as much as a response, and a client that is
- * refused immediately sends its next request immediately, so a short wait slows it down. The newest request is served first: under lasting
+ * refused immediately sends its next request immediately, so a short wait slows it down. The newest request of a caller is served first: under lasting
  * overload, most requests are then served early and the others are refused in time, instead of all being served late.
  */
 final class RequestLimiter {
@@ -18,73 +18,86 @@ final class RequestLimiter {
     private final long queueNanos;
     private final AdaptiveLimit limit;
     private final Executor executor;
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final FairQueue<Waiting> queue = new FairQueue<>();
     private int requests;
+    /** The places that running requests take. The last one to begin may exceed the limit. */
     private int running;
 
-    RequestLimiter(AdmissionSettings settings, AdaptiveLimit limit, Executor executor) {
+    RequestLimiter(AdmissionSettings settings, Executor executor) {
         this.requestsMax = settings.requestsMax() + settings.queueMax();
         this.queueMax = settings.queueMax();
         this.queueNanos = settings.queueWait().toNanos();
-        this.limit = limit;
+        this.limit = new AdaptiveLimit(settings, System.nanoTime());
         this.executor = executor;
     }
 
     /**
-     * Starts the request now in the caller's thread, or later in another one. Returns false if neither a slot nor a place in the queue is
-     * available.
+     * Starts the request now in the calling thread, or later in another one. Returns false if neither a slot nor a place in the queue is available.
+     *
+     * @param caller is asked only if the request must wait
      */
-    boolean enter(boolean isTimed, long nowNanos, Duration maxWait, Consumer<Permit> onPermit, Runnable onRefused) {
+    boolean enter(
+            Admission.Work work,
+            Supplier<Object> caller,
+            Duration maxWait,
+            Consumer<Permit> onPermit,
+            Runnable onRefused) {
+        var now = System.nanoTime();
         synchronized (this) {
-            if (!hasCapacity()) return false;
-            requests++;
+            if (!hasCapacity(caller)) return false;
+            if (hasRoom()) requests++;
+            else executor.execute(queue.makeRoom().onRefused);
             if (running >= limit.get()) {
-                var endNanos = nowNanos + Math.min(queueNanos, maxWait.toNanos());
-                queue.addLast(new Waiting(isTimed, endNanos, onPermit, onRefused));
+                queue.add(
+                        caller.get(),
+                        new Waiting(work, now + Math.min(queueNanos, maxWait.toNanos()), onPermit, onRefused));
                 return true;
             }
-            running++;
+            running += work.places;
         }
-        onPermit.accept(new Permit(this, isTimed, nowNanos));
+        onPermit.accept(new Permit(this, work, now));
         return true;
     }
 
     synchronized boolean hasQueue() {
-        return !queue.isEmpty();
+        return queue.size() > 0;
     }
 
-    synchronized boolean hasCapacity() {
+    synchronized boolean hasCapacity(Supplier<Object> caller) {
+        return hasRoom() || queue.canMakeRoomFor(caller.get());
+    }
+
+    private boolean hasRoom() {
         return requests < requestsMax && (running < limit.get() || queue.size() < queueMax);
     }
 
     /** Refuses requests that have waited too long. */
     void sweep(long nowNanos) {
-        var over = new ArrayList<Waiting>();
+        List<Waiting> over;
         synchronized (this) {
-            for (var waiting : queue) if (nowNanos - waiting.endNanos >= 0) over.add(waiting);
-            queue.removeAll(over);
+            over = queue.removeIf(waiting -> nowNanos - waiting.endNanos >= 0);
             requests -= over.size();
         }
         over.forEach(waiting -> executor.execute(waiting.onRefused));
     }
 
     /** Releases the slot of a request that waits for its entity. */
-    void leaveWork() {
+    void leaveWork(Admission.Work work) {
         List<Waiting> next;
         synchronized (this) {
-            running--;
+            running -= work.places;
             next = takeNext();
         }
         begin(next);
     }
 
     /** Ends a running request. */
-    void endWork(boolean isTimed, long startedNanos) {
+    void endWork(Admission.Work work, long startedNanos) {
         var now = System.nanoTime();
         List<Waiting> next;
         synchronized (this) {
-            if (isTimed) limit.sample(now, now - startedNanos, running);
-            running--;
+            if (work == Admission.Work.TIMED) limit.sample(now, now - startedNanos, running);
+            running -= work.places;
             requests--;
             next = takeNext();
         }
@@ -97,11 +110,11 @@ final class RequestLimiter {
     }
 
     private List<Waiting> takeNext() {
-        if (queue.isEmpty()) return List.of();
+        if (queue.size() == 0) return List.of();
         var next = new ArrayList<Waiting>(1);
-        while (running < limit.get() && !queue.isEmpty()) {
-            next.add(queue.removeLast());
-            running++;
+        while (running < limit.get() && queue.size() > 0) {
+            next.add(queue.takeNext());
+            running += next.getLast().work.places;
         }
         return next;
     }
@@ -109,12 +122,12 @@ final class RequestLimiter {
     /** Uses another thread, because each response would otherwise start the next request on its own stack. */
     private void begin(List<Waiting> next) {
         for (var waiting : next)
-            executor.execute(() -> waiting.onPermit.accept(new Permit(this, waiting.isTimed, System.nanoTime())));
+            executor.execute(() -> waiting.onPermit.accept(new Permit(this, waiting.work, System.nanoTime())));
     }
 
     synchronized Load load() {
         return new Load(requests, running, queue.size(), limit.get());
     }
 
-    private record Waiting(boolean isTimed, long endNanos, Consumer<Permit> onPermit, Runnable onRefused) {}
+    private record Waiting(Admission.Work work, long endNanos, Consumer<Permit> onPermit, Runnable onRefused) {}
 }

@@ -46,6 +46,7 @@ public final class EntityCalls {
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final ReservedIds reserved;
+    private final LongReplies longReplies;
     private final FreshKeys keys = new FreshKeys();
 
     /** Requests that wait count as open, so they must leave room for others. */
@@ -61,7 +62,9 @@ public final class EntityCalls {
             Retries retries,
             AdmissionFilter admissionFilter,
             Callers callers,
-            ReservedIds reserved) {
+            ReservedIds reserved,
+            LongReplies longReplies) {
+        this.longReplies = longReplies;
         this.reserved = reserved;
         this.client = client;
         this.history = history;
@@ -79,7 +82,7 @@ public final class EntityCalls {
     /** Responds to a command or a query. Throws a {@link Refusal} for faults that are found before the body has arrived. */
     public CompletableFuture<HttpResponse> call(HttpRequest request, Target target, PendingAnswer pending) {
         requireMethod(request, target);
-        requireCapacity(target);
+        requireCapacity(target, pending);
         var exchange = new Exchange(target, RequestHead.of(request, settings), Allow.isRead(request), pending);
         return exchange.decode(request).thenCompose(message -> exchange.send(message, exchange::completed));
     }
@@ -91,7 +94,7 @@ public final class EntityCalls {
             BodyFormat format,
             PendingAnswer pending,
             Supplier<CompletableFuture<byte[]>> message) {
-        requireCapacity(target);
+        requireCapacity(target, pending);
         var exchange = new Exchange(target, head, false, pending);
         exchange.format = format;
         return message.get()
@@ -110,13 +113,13 @@ public final class EntityCalls {
             Function<CommandOutcome.Completed, HttpResponse> shown) {
         pending.setMetrics(target.route().metrics());
         var request = messages.empty(target, parameter);
-        requireCapacity(target);
+        requireCapacity(target, pending);
         return new Exchange(target, head, true, pending).send(request, shown);
     }
 
     /** If rules apply, only commands that they permit count for the rate of the entity. Otherwise callers without access could use it up. */
-    private void requireCapacity(Target target) {
-        admissionFilter.requireCapacity();
+    private void requireCapacity(Target target, PendingAnswer pending) {
+        admissionFilter.requireCapacity(pending);
         if (!settings.isClosed()) admissionFilter.requireRate(target);
     }
 
@@ -184,7 +187,8 @@ public final class EntityCalls {
         CompletableFuture<HttpResponse> send(Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             requireNoneMatchOnQuery();
             var permitted = sender(callers.guard(target.access(), target.id(), request, pending));
-            var sender = callers.mayStart(target, request, pending) ? permitted : new StartGuard(permitted);
+            var guarded = callers.mayStart(target, request, pending) ? permitted : new StartGuard(permitted);
+            var sender = target.route().method().isQuery() ? longReplies.around(guarded, pending.client()) : guarded;
             if (settings.isClosed()) admissionFilter.requireRate(target);
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var command = command(request, deadlineNanos);

@@ -30,6 +30,9 @@ public record ListReads(EntityHistory history, ListReplies listReplies, HttpSett
         CompletableFuture<LiveValue.Shown> read(LiveValue.Reads reads);
     }
 
+    /** A list that sends a query to each of its entities. */
+    interface WithQueries extends Prepared {}
+
     /** The reads of a single request. */
     static final LiveValue.Reads UNSHARED = new LiveValue.Reads() {
         @Override
@@ -60,13 +63,14 @@ public record ListReads(EntityHistory history, ListReplies listReplies, HttpSett
         var unused = listReplies.of(route, head, answer);
         var last = new AtomicReference<@Nullable Replied>();
         // The rule of the query may give each caller other replies.
-        return reads -> reads.shared(
+        return (WithQueries) reads -> reads.shared(
                 List.of(key, answer.caller()),
                 () -> list(lookup, query).thenCompose(page -> {
                     var before = last.get();
                     if (before != null && before.page.equals(page) && before.shown.isSteady())
                         return CompletableFuture.completedFuture(before.shown);
                     var replies = listReplies.of(route, head, answer);
+                    if (reads == UNSHARED) replies.chargeRate(page);
                     return replies.addTo(page).thenApply(response -> {
                         if (replies.hasMissedAny() && reads != UNSHARED)
                             throw new NotServing("an entity of the list has not replied");

@@ -1,12 +1,14 @@
 package dev.parvi.http.reads;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.ScanQueries;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.http.admission.ByteBudget;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.RequestMessages;
 import dev.parvi.http.calls.Retries;
@@ -16,6 +18,7 @@ import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.ProblemKind;
 import dev.parvi.http.exchange.Refusal;
 import dev.parvi.http.exchange.RequestHead;
+import dev.parvi.http.responses.AdmissionFilter;
 import dev.parvi.http.responses.Answers;
 import dev.parvi.http.responses.PendingAnswer;
 import dev.parvi.http.routes.MethodRoute;
@@ -45,6 +48,9 @@ public final class ListReplies {
     private final Answers answers;
     private final Retries retries;
     private final Callers callers;
+    private final AdmissionFilter admissionFilter;
+    /** For the replies of all lists. Each is in memory three times while its response is built. */
+    private final ByteBudget budget;
 
     public ListReplies(
             ActorSystem system,
@@ -53,7 +59,10 @@ public final class ListReplies {
             HttpSettings settings,
             Answers answers,
             Retries retries,
-            Callers callers) {
+            Callers callers,
+            AdmissionFilter admissionFilter) {
+        this.admissionFilter = admissionFilter;
+        this.budget = new ByteBudget(settings.connections().answersBytesMax() / 2);
         this.system = system;
         this.client = client;
         this.messages = messages;
@@ -88,9 +97,14 @@ public final class ListReplies {
             this.deadlineNanos = System.nanoTime() + head.timeout().toNanos() / 10 * 9;
         }
 
+        void chargeRate(Listed page) {
+            admissionFilter.chargeRate(pending, page.entities().size());
+        }
+
         /** Returns the response with the entities of the page that still exist. */
         CompletableFuture<HttpResponse> addTo(Listed page) {
             var bytesMax = settings.connections().answersBytesMax();
+            var held = budget.part();
             return Source.from(page.entities())
                     .mapAsync(PARALLELISM, this::ask)
                     .filter(entity -> entity != DELETED)
@@ -101,9 +115,15 @@ public final class ListReplies {
                                     Rejection.Code.INVALID_ARGUMENT,
                                     "limit",
                                     "the replies of so many entities are longer than " + bytesMax + " bytes"))
+                    .map(entity -> {
+                        if (!held.tryGrow(entity.length))
+                            throw new NotServing("this node is building too many long lists");
+                        return entity;
+                    })
                     .runWith(Sink.seq(), system)
                     .toCompletableFuture()
-                    .thenApplyAsync(entities -> Answers.list(entities, page.next()), system.dispatcher());
+                    .thenApplyAsync(entities -> Answers.list(entities, page.next()), system.dispatcher())
+                    .whenComplete((response, failure) -> held.release());
         }
 
         private CompletableFuture<byte[]> ask(EntityHead entity) {
@@ -127,7 +147,11 @@ public final class ListReplies {
                             pending.caller().id(),
                             head.trace())
                     .withRoles(pending.caller().roles());
-            return retries.ask(StateGuard.around(client, guard), command, deadlineNanos, () -> {})
+            return retries.ask(
+                            StateGuard.around(each -> client.ask(ScanQueries.mark(each)), guard),
+                            command,
+                            deadlineNanos,
+                            () -> {})
                     .thenApply(outcome -> shown(entity, outcome));
         }
 

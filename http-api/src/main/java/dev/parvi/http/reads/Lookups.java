@@ -92,20 +92,24 @@ public final class Lookups {
         return lookup.kind() == LookupKind.EVENTS
                 ? events(request, lookup, guard, head, answer)
                 : lookUp(
+                        Admission.Work.UNTIMED,
                         head.timeout(),
                         answer,
                         () -> guarded.after(outcome(request, lookup, answer), lookup.type(), guard));
     }
 
     public CompletableFuture<HttpResponse> live(HttpRequest request, PendingAnswer answer) {
-        admissionFilter.requireCapacity();
+        admissionFilter.requireCapacity(answer);
         return live.open(request, answer);
     }
 
     private CompletableFuture<HttpResponse> lookUp(
-            Duration timeout, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
+            Admission.Work work,
+            Duration timeout,
+            PendingAnswer answer,
+            Supplier<CompletableFuture<HttpResponse>> read) {
         return admissionFilter
-                .enter(Admission.Work.UNTIMED, answer, timeout)
+                .enter(work, answer, timeout)
                 .thenCompose(permit -> read.get()
                         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(Lookups::failed));
@@ -130,6 +134,7 @@ public final class Lookups {
         var timeout = timeoutOf(query, request, head);
         if (!isStream)
             return lookUp(
+                    query.beginsNow() ? Admission.Work.UNTIMED : Admission.Work.PAGE,
                     timeout,
                     answer,
                     () -> guarded.after(page(request, lookup, query, timeout), query.type(), guard)
@@ -142,7 +147,7 @@ public final class Lookups {
                     .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing later
                             ? CompletableFuture.completedFuture(Answers.notServing(later, ""))
                             : CompletableFuture.failedFuture(failure));
-        return lookUp(timeout, answer, () -> {
+        return lookUp(Admission.Work.UNTIMED, timeout, answer, () -> {
             if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
             return guarded.after(streams.prepare(query), query.type(), guard)
                     .thenApply(prepared -> Answers.stream(permitted.apply(streams.follow(prepared))));
@@ -217,10 +222,11 @@ public final class Lookups {
             return CompletableFuture.completedFuture(live.follow(request, lookup, head, answer));
         var prepared = lists.prepare(request, lookup, head, answer);
         return lookUp(
+                prepared instanceof ListReads.WithQueries ? Admission.Work.PAGE_WITH_QUERIES : Admission.Work.PAGE,
                 head.timeout(),
                 answer,
                 () -> prepared.read(ListReads.UNSHARED)
-                        .thenApply(shown -> Answers.events(shown.json().toArray())));
+                        .thenApply(shown -> Answers.events(shown.json().toArrayUnsafe())));
     }
 
     static <T> T parameters(Supplier<T> read) {

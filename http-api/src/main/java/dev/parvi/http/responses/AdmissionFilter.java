@@ -25,13 +25,25 @@ public final class AdmissionFilter {
 
     /** Applies the rate limit of the principal or the client. */
     public void requireRate(HttpRequest request, PendingAnswer answer) {
-        var forwarded = proxies.isEmpty() ? "" : RequestHead.joined(request, proxies.header());
-        admitted(() -> admission.requireRate(answer.caller().id(), answer.client(), forwarded));
+        admitted(() -> admission.requireRate(answer.caller().id(), answer.client(), forwarded(request)));
+    }
+
+    /** Counts the queries of a list for that rate. */
+    public void chargeRate(PendingAnswer answer, int queries) {
+        admission.chargeRate(answer.caller().id(), answer.client(), forwarded(answer.request()), queries);
+    }
+
+    private Object callerOf(PendingAnswer answer) {
+        return admission.callerOf(answer.caller().id(), answer.client(), forwarded(answer.request()));
+    }
+
+    private String forwarded(HttpRequest request) {
+        return proxies.isEmpty() ? "" : RequestHead.joined(request, proxies.header());
     }
 
     /** Checks for free capacity before the body is read. */
-    public void requireCapacity() {
-        admitted(admission::requireCapacity);
+    public void requireCapacity(PendingAnswer answer) {
+        admitted(() -> admission.requireCapacity(() -> callerOf(answer)));
     }
 
     /** Applies the rate limit of the entity to commands. */
@@ -44,6 +56,7 @@ public final class AdmissionFilter {
         var entered = new CompletableFuture<Permit>();
         admission.enter(
                 work,
+                () -> callerOf(answer),
                 maxWait,
                 permit -> {
                     answer.setPermit(permit);

@@ -6,6 +6,7 @@ import dev.parvi.http.admission.Source;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +50,18 @@ final class Connection implements Client {
     private volatile boolean hasReceivedAll;
     private volatile boolean isMultiplexed;
     private final UnreadResponses unread;
+    private final BooleanSupplier isOutputFull;
     private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
     private int open;
     private boolean isRendering;
 
-    Connection(InetAddress address, ConnectionSettings settings, IntConsumer onUnreadBytes, long nowNanos) {
+    Connection(
+            InetAddress address,
+            ConnectionSettings settings,
+            IntConsumer onUnreadBytes,
+            BooleanSupplier isOutputFull,
+            long nowNanos) {
+        this.isOutputFull = isOutputFull;
         this.address = address;
         this.source = Source.of(address);
         this.settings = settings;
@@ -69,6 +77,11 @@ final class Connection implements Client {
     @Override
     public boolean mayHideLineEnd() {
         return lineEnds.isFound();
+    }
+
+    @Override
+    public boolean isOutputFull() {
+        return isOutputFull.getAsBoolean();
     }
 
     SwallowedLineEnds lineEnds() {

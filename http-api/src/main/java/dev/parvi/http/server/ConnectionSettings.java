@@ -1,6 +1,7 @@
 package dev.parvi.http.server;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.store.HeapSettings;
 import java.time.Duration;
 
 /**
@@ -60,7 +61,12 @@ public record ConnectionSettings(
                 http.getDuration("idle-timeout"),
                 http.getDuration("answer-timeout"),
                 Math.toIntExact(http.getBytes("answer-rate-min")),
-                http.getBytes("answers-bytes-max"));
+                HeapSettings.bytes(
+                        http,
+                        "answers-bytes-max",
+                        12,
+                        Math.max(16 << 20, 4 * http.getBytes("body-bytes-max")),
+                        64 << 20));
     }
 
     private static void require(boolean fulfilled, String key, String rule, Object value) {

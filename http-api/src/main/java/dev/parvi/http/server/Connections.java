@@ -87,7 +87,7 @@ final class Connections {
             counters.count(Reason.CONNECTIONS_MAX);
             return null;
         }
-        var connection = new Connection(address, settings, this::addUnreadBytes, nowNanos);
+        var connection = new Connection(address, settings, this::addUnreadBytes, this::isOutputFull, nowNanos);
         size.incrementAndGet();
         if (max > 0) bySource.merge(source, 1, Integer::sum);
         all.add(connection);
@@ -125,6 +125,11 @@ final class Connections {
 
     void cutAll() {
         for (var connection : all) cut(connection, Reason.STOPPING);
+    }
+
+    /** Slow readers alone cannot cause this, because they are cut. But their responses are released only when their connections have ended. */
+    private boolean isOutputFull() {
+        return unreadBytes.get() > settings.answersBytesMax();
     }
 
     /** Unread responses are held in memory. If all of them together exceed the limit, the connections of the slowest readers are closed. */

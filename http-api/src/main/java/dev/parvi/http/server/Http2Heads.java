@@ -40,6 +40,7 @@ final class Http2Heads {
 
     private final Decoder decoder = new Decoder(Integer.MAX_VALUE, TABLE_BYTES);
     private final ParserSettings settings;
+    private final int headersMax;
     private final HttpHeaderParser parser;
     private final Function1<Http2SubStream, HttpRequest> requests;
     private FrameEvent.@Nullable HeadersFrame first;
@@ -48,10 +49,11 @@ final class Http2Heads {
 
     Http2Heads(ServerSettings server, HttpHeaderParser parser) {
         this.settings = server.parserSettings();
+        // The setting is the number from which HTTP/1.1 refuses.
+        this.headersMax = settings.maxHeaderCount() - 1;
         this.parser = parser;
         // Pekko counts the pseudo-headers too.
-        var withPseudoHeaders =
-                (ParserSettings) settings.withMaxHeaderCount(settings.maxHeaderCount() + PSEUDO_HEADERS);
+        var withPseudoHeaders = (ParserSettings) settings.withMaxHeaderCount(headersMax + PSEUDO_HEADERS);
         this.requests = RequestParsing$.MODULE$.parseRequest(
                 parser, (ServerSettings) server.withParserSettings(withPseudoHeaders), Attributes.none());
     }
@@ -144,8 +146,8 @@ final class Http2Heads {
         @Override
         public @Nullable Object addHeader(String name, String value, @Nullable Object known, boolean isSensitive) {
             if (!name.startsWith(":")) headers++;
-            if (!isBad && (headers > settings.maxHeaderCount() || pairs.size() - headers > PSEUDO_HEADERS))
-                refuse(new BadHead(true, "a request may have " + settings.maxHeaderCount() + " headers"));
+            if (!isBad && (headers > headersMax || pairs.size() - headers > PSEUDO_HEADERS))
+                refuse(new BadHead(true, "a request may have " + headersMax + " headers"));
             var isFirstType = !hasType && name.equals("content-type");
             hasType |= isFirstType;
             if (isBad && !isFirstType) return known;

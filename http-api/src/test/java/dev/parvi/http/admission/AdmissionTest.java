@@ -45,6 +45,7 @@ class AdmissionTest {
     private void enter(Admission admission, String name, Duration maxWait) {
         admission.enter(
                 Work.TIMED,
+                () -> "one caller",
                 maxWait,
                 permit -> {
                     begun.add(name);
@@ -61,17 +62,48 @@ class AdmissionTest {
     }
 
     @Test
+    void callers_take_turns_and_a_full_queue_makes_room_for_another_caller() {
+        var admission = admission(1, 4);
+        for (var name : List.of("a1", "a2", "a3", "a4", "a5", "a6", "b1", "b2", "b3"))
+            admission.enter(
+                    Work.TIMED,
+                    () -> name.charAt(0),
+                    LONG_WAIT,
+                    permit -> {
+                        begun.add(name);
+                        permits.add(permit);
+                    },
+                    why -> refused.add(name));
+        for (var n = 0; n < 5; n++) permits.get(n).end();
+
+        assertThat(refused).containsExactly("a6", "a2", "a3", "b3");
+        assertThat(begun).containsExactly("a1", "a5", "b2", "a4", "b1");
+        assertThat(admission.load().requests()).isZero();
+    }
+
+    @Test
+    void lists_pay_for_their_queries_and_take_no_place_of_a_command() {
+        var admission = admission(32, 100);
+        for (var n = 0; n < 200; n++)
+            admission.enter(Work.PAGE_WITH_QUERIES, () -> "one caller", LONG_WAIT, permits::add, why -> {});
+        assertThat(permits).hasSize(4);
+
+        enter(admission, "command", LONG_WAIT);
+        assertThat(begun).containsExactly("command");
+    }
+
+    @Test
     void the_settings_limit_the_number_of_requests() {
         var admission = admission(2, 0);
         for (var name : List.of("a", "b", "c")) enter(admission, name, LONG_WAIT);
 
         assertThat(begun).containsExactly("a", "b");
         assertThat(refused).containsExactly("c");
-        assertThatThrownBy(admission::requireCapacity).isInstanceOf(NotAdmitted.class);
+        assertThatThrownBy(() -> admission.requireCapacity(() -> "one caller")).isInstanceOf(NotAdmitted.class);
 
         permits.get(0).end();
         permits.get(0).end();
-        admission.requireCapacity();
+        admission.requireCapacity(() -> "one caller");
         enter(admission, "d", LONG_WAIT);
         enter(admission, "e", LONG_WAIT);
         assertThat(begun).containsExactly("a", "b", "d");
@@ -165,6 +197,7 @@ class AdmissionTest {
                 for (var i = 0; i < 5_000; i++)
                     admission.enter(
                             Work.UNTIMED,
+                            () -> "one caller",
                             LONG_WAIT,
                             permit -> pass(permit, inside, most, settled),
                             why -> settled.countDown());

@@ -17,6 +17,7 @@ class ConnectionTest {
             InetAddress.getLoopbackAddress(),
             new ConnectionSettings(1, 0, 1, LONG, LONG, LONG, 1, 1_000_000),
             bytes -> {},
+            () -> false,
             System.nanoTime());
 
     @Test

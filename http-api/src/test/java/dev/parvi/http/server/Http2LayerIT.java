@@ -23,7 +23,8 @@ class Http2LayerIT {
             var settings = (ServerSettings) ServerSettings.apply(system);
             var layer =
                     new Http2Layer(system, settings, (request, client) -> Future$.MODULE$.failed(new AssertionError()));
-            var connection = new Connection(InetAddress.getLoopbackAddress(), TestListener.settings(), bytes -> {}, 0);
+            var connection = new Connection(
+                    InetAddress.getLoopbackAddress(), TestListener.settings(), bytes -> {}, () -> false, 0);
             layer.goAway();
 
             var output = Source.<SslTlsInbound>never()

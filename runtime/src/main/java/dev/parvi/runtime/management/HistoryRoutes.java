@@ -14,6 +14,7 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.Tombstone;
@@ -31,6 +32,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryRoutes {
     private static final int EVENTS_MAX = 1_000;
     private static final int EVENTS = 100;
+    /** Further events are listed without their contents. */
+    private static final long CONTENT_BYTES_MAX = 4 << 20;
 
     private final Map<String, Entity<?, ?>> entities = new TreeMap<>();
     private final EventStore store;
@@ -122,10 +127,17 @@ public final class HistoryRoutes {
         var name = new EntityName(entity.type().name(), id).text();
         var revisions = new ShownRevisions(store);
         var from = Math.max(from(request, name, revisions), firstShown(name));
-        var events = new ArrayList<StoredEvent>();
+        var events = new ArrayList<Row>();
+        var bytes = new AtomicLong();
+        Consumer<StoredEvent> add = stored -> {
+            var event = StoredEvents.record(stored).toBuilder().clearOutcome().clearCheckpoint();
+            var isOmitted = bytes.getAndAdd(event.getPayload().size()) > CONTENT_BYTES_MAX;
+            if (isOmitted) event.clearPayload();
+            events.add(new Row(ShownRevisions.of(stored), stored.revision(), event.build(), isOmitted));
+        };
         var head = StateReplayer.join(revisions
                 .head(name)
-                .thenCombine(store.replay(name, from, Long.MAX_VALUE, max, events::add), (found, done) -> found));
+                .thenCombine(store.replay(name, from, Long.MAX_VALUE, max, add), (found, done) -> found));
         return Answer.json(200, json -> {
             json.writeNumberField("revision", head);
             json.writeArrayFieldStart("events");
@@ -141,24 +153,27 @@ public final class HistoryRoutes {
         return StateReplayer.join(revisions.placeUpTo(entity, request.number("from", 1, Long.MAX_VALUE) - 1)) + 1;
     }
 
-    private static void write(JsonGenerator json, Entity<?, ?> entity, StoredEvent stored) throws IOException {
+    private static void write(JsonGenerator json, Entity<?, ?> entity, Row row) throws IOException {
         json.writeStartObject();
-        json.writeNumberField("revision", ShownRevisions.of(stored));
-        var event = StoredEvents.record(stored);
+        json.writeNumberField("revision", row.revision);
+        var event = row.event;
         json.writeStringField(
                 "time", Instant.ofEpochMilli(event.getTimeMillis()).toString());
         json.writeStringField("method", event.getMethod());
         json.writeStringField("principal", event.getPrincipal());
         json.writeStringField("trace", event.getTrace());
-        if (OwnEvents.forgets(event, stored.revision())) json.writeBooleanField("forgets", true);
+        if (OwnEvents.forgets(event, row.place)) json.writeBooleanField("forgets", true);
         var message = StoredEvents.message(entity.type(), event);
         if (message == null) json.writeNullField("event");
         else if (message instanceof Tombstone) json.writeStringField("event", "deleted");
         else if (message instanceof Expiry) json.writeStringField("event", "expired");
         else if (message instanceof IdleEntity) json.writeStringField("event", "checkpoint");
+        else if (row.isOmitted) json.writeStringField("event", "omitted");
         else StateView.of(message).writeTo(json, "event");
         json.writeEndObject();
     }
+
+    private record Row(long revision, long place, EventRecord event, boolean isOmitted) {}
 
     private interface Handler {
         Answer call(Entity<?, ?> entity, String id, Request request);
