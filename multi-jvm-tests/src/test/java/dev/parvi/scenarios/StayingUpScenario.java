@@ -3,8 +3,11 @@ package dev.parvi.scenarios;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.parvi.samples.bank.Account;
+import dev.parvi.servers.postgres.PostgresServer;
+import dev.parvi.tasks.LogBacklog;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
@@ -16,15 +19,21 @@ import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Faults of one node or link, under load. Each is judged while it lasts, and the ledger at the end. */
 @NullMarked
@@ -32,6 +41,7 @@ final class StayingUpScenario {
     private static final int CLIENTS = 3;
     private static final int ENTITIES = 30;
     private static final int REMOVED = 5;
+    private static final String STORE = "parvi.persistence.store";
 
     /** How long the cluster must stay as it is. */
     private static final Duration STEADY = Duration.ofSeconds(Long.getLong("parvi.scenario.steady-seconds", 12));
@@ -79,6 +89,108 @@ final class StayingUpScenario {
                     .toList();
             requireLossOfOne(cluster, faults, List.of(sick), "");
         });
+    }
+
+    @Tag("nightly")
+    @Test
+    @ClusterTest(
+            nodes = 5,
+            store = TestStore.CASSANDRA,
+            needs = {Needs.STORE_LINKS, Needs.PACKETS})
+    void of_five_nodes_on_cassandra_the_one_with_a_slow_way_to_the_store_goes(TestCluster cluster) throws Exception {
+        underLoad(cluster, () -> {
+            var sick = cluster.byAge().get(1);
+            requireLossOfOne(cluster, List.of(Fault.delayStore(sick, Duration.ofSeconds(2))), List.of(sick), "store");
+        });
+    }
+
+    /** Only the connections of C have the name that the trigger refuses. */
+    @Tag("nightly")
+    @Test
+    void a_node_that_can_read_but_not_write_goes(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
+        assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
+        try (var server = PostgresServer.startNew();
+                var cluster = TestCluster.start(
+                        folder,
+                        2,
+                        List.of(
+                                "--set=" + STORE + "=" + server.url(),
+                                "--set=parvi.persistence.postgres.password-file=" + server.passwordFile()))) {
+            cluster.set(
+                    Map.of(STORE, server.url() + (server.url().contains("?") ? "&" : "?") + "application_name=sick"));
+            cluster.apply(Fault.add("C"));
+            var events = server.query("SELECT table_schema FROM information_schema.tables WHERE table_name = 'event'")
+                    + ".event";
+            server.execute(
+                    "CREATE FUNCTION public.refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF current_setting('application_name') = 'sick' THEN RAISE insufficient_privilege; END IF; RETURN NULL; END $$");
+            underLoad(
+                    cluster,
+                    () -> requireLossOfOne(
+                            cluster,
+                            () -> execute(
+                                    server,
+                                    "CREATE TRIGGER refuse BEFORE INSERT ON " + events
+                                            + " EXECUTE FUNCTION public.refuse()"),
+                            () -> execute(server, "DROP TRIGGER refuse ON " + events),
+                            List.of("C"),
+                            "its writes to the store fail"));
+        }
+    }
+
+    @Tag("nightly")
+    @Test
+    void a_node_whose_audit_log_is_blocked_goes_and_loses_no_line(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        assumeTrue(Needs.LOG_PIPES.missing().isEmpty(), Needs.LOG_PIPES.missing());
+        var executed = new AtomicLong();
+        try (var cluster =
+                TestCluster.start(folder, 3, List.of("--set=parvi.security.audit=all"), Set.of(Needs.LOG_PIPES))) {
+            var sick = cluster.byAge().get(0);
+            underLoad(
+                    cluster,
+                    () -> requireLossOfOne(
+                            cluster,
+                            () -> {
+                                cluster.apply(Fault.blockLog(sick));
+                                executed.set(queryUntilRefused(cluster.node(sick)));
+                            },
+                            () -> cluster.apply(Fault.readLog(sick)),
+                            List.of(sick),
+                            "its audit log is full"));
+
+            await().atMost(WAIT_MAX)
+                    .untilAsserted(() -> assertThat(logOf(cluster.node(sick))
+                                    .lines()
+                                    .filter(line -> line.contains("\"entity\":\"account/audited\"")
+                                            && line.contains("\"outcome\":\"ok\""))
+                                    .distinct()
+                                    .count())
+                            .isEqualTo(executed.get()));
+        }
+    }
+
+    /** Returns the number of queries that were answered. */
+    private static long queryUntilRefused(TestNode node) {
+        for (var answered = 0L; answered < 2L * LogBacklog.KEPT_MAX; answered++) {
+            try {
+                var answer = TestNode.send("GET", node.url() + "/account/audited", "");
+                if (answer.statusCode() == 200) continue;
+                assertThat(answer.body()).contains("not-serving", "the audit log of this node has no room");
+                return answered;
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+        throw new AssertionError("the node runs requests whose audit lines have no room");
+    }
+
+    private static void execute(PostgresServer server, String sql) {
+        try {
+            server.execute(sql);
+        } catch (SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
     }
 
     /** On SQLite the frozen node may hold the lock of the file, so that the other cannot evict it, and kills it. */
@@ -133,10 +245,15 @@ final class StayingUpScenario {
         requireSteady(cluster, survivors);
     }
 
-    /** The node is started again while its fault lasts, as a supervisor would. It must stay out until the repair, and then return. */
     private static void requireLossOfOne(TestCluster cluster, List<Fault> faults, List<String> sick, String cause) {
+        requireLossOfOne(cluster, () -> faults.forEach(cluster::apply), () -> cluster.apply(Fault.heal()), sick, cause);
+    }
+
+    /** The node is started again while its fault lasts, as a supervisor would. It must stay out until the repair, and then return. */
+    private static void requireLossOfOne(
+            TestCluster cluster, Runnable fault, Runnable repair, List<String> sick, String cause) {
         var all = running(cluster);
-        faults.forEach(cluster::apply);
+        fault.run();
         var begun = System.nanoTime();
         await().atMost(WAIT_MAX).until(() -> !running(cluster).equals(all));
         var survivors = running(cluster);
@@ -145,7 +262,7 @@ final class StayingUpScenario {
         var name = lost.get(0);
         assertThat(cluster.node(name).exitCode()).isEqualTo(REMOVED);
         awaitService(cluster, survivors);
-        print(faults.get(0).toString(), begun);
+        print("the loss of " + name + " (" + cause + ")", begun);
         for (var survivor : survivors) {
             var node = cluster.node(survivor);
             assertThat(logOf(node)).contains(cause, "its entities move");
@@ -155,10 +272,11 @@ final class StayingUpScenario {
 
         var logged = logOf(cluster.node(name)).length();
         var restart = CompletableFuture.runAsync(() -> supervise(cluster, name));
-        await().atMost(WAIT_MAX).until(() -> isWaiting(logOf(cluster.node(name)).substring(logged)));
+        await().atMost(WAIT_MAX)
+                .until(() -> isWaiting(logOf(cluster.node(name)).substring(logged)) || isOutside(cluster.node(name)));
         requireSteady(cluster, survivors);
         assertThat(restart).isNotDone();
-        cluster.apply(Fault.heal());
+        repair.run();
         assertThat(restart).succeedsWithin(WAIT_MAX);
         assertThat(running(cluster)).isEqualTo(all);
     }
@@ -173,6 +291,17 @@ final class StayingUpScenario {
 
     private static boolean isWaiting(String log) {
         return log.contains("joins when it") || log.contains("opens its store") || log.contains("parvi: ");
+    }
+
+    /** A node whose log is blocked shows this only on its management port. */
+    private static boolean isOutside(TestNode node) {
+        try {
+            return TestNode.send("GET", node.managementUrl() + "/ready", "")
+                    .body()
+                    .contains("not yet a member");
+        } catch (IOException notListening) {
+            return false;
+        }
     }
 
     private static String logOf(TestNode node) {

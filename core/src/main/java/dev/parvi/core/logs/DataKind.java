@@ -36,6 +36,8 @@ public enum DataKind {
     ANSWER_PASSES(    ".consumer/.answers/",   About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     // Hashes of the partitions of a Pekko journal that the next pass can skip.
     JOURNAL_PASSES(   ".consumer/.journals/",  About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    // The last write with which a node has shown that it can work.
+    WORK_CHECKS(      ".consumer/.checks/",    About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     // The claims of copies, for which removals wait.
     COPIES(           ".consumer/.copies",     About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     // The cursor and the held events of a worker. An append also fences the worker's timers.

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /**
  * Chooses the nodes that must go so that no broken link is left. A link has the worse of the values that its ends report. Of the nodes with a broken
- * link, the first to go is one that lacks the store, then the one with the most trouble on all its links, and then the youngest. A node that loses
+ * link, the first to go is one that is stuck, then the one with the most trouble on all its links, and then the youngest. A node that loses
  * packets thus goes although only one of its links is broken at the moment.
  *
  * <p>Nodes are named by their places in the list of members.
@@ -50,7 +50,7 @@ final class BrokenLinks {
     List<Eviction> evictions(boolean isAbsenceGuilt) {
         var remaining = new Remaining();
         var order = Comparator.<Integer, Boolean>comparing(node -> isAbsenceGuilt && !hasReport(node))
-                .thenComparing(node -> reportOf(node).getLacksStore())
+                .thenComparing(this::hasOwnFault)
                 .thenComparingInt(node -> remaining.totals[node])
                 .thenComparingInt(node -> node);
         var evicted = new ArrayList<Integer>();
@@ -76,6 +76,11 @@ final class BrokenLinks {
 
     private IntStream nodes() {
         return IntStream.range(0, members.size());
+    }
+
+    /** A slow store may be the doing of the other end, which can hold a lock there. */
+    private boolean hasOwnFault(int node) {
+        return reportOf(node).getIsStuck() && reportOf(node).getObstacle() != Cause.SLOW_STORE;
     }
 
     private boolean hasReport(int node) {

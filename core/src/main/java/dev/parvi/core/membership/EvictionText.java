@@ -17,9 +17,21 @@ public final class EvictionText {
                     case BROKEN_LINKS ->
                         "is removed: the network between it and " + String.join(", ", eviction.getPeersList())
                                 + " is broken, too slow, or loses packets";
-                    case WITHOUT_STORE -> "is removed: it does not reach the store, although other nodes do";
+                    case WITHOUT_STORE, FAILING_STORE, SLOW_STORE, BLOCKED_THREADS, BLOCKED_LOG ->
+                        "is removed: " + obstacle(eviction.getCause());
                     case CAUSE_UNSPECIFIED, UNRECOGNIZED -> "is removed";
                 };
+    }
+
+    /** Returns why a node is stuck, without a full stop. */
+    public static String obstacle(Eviction.Cause cause) {
+        return switch (cause) {
+            case FAILING_STORE -> "its writes to the store fail, although those of other nodes succeed";
+            case SLOW_STORE -> "the store answers it much later than other nodes";
+            case BLOCKED_THREADS -> "its requests get no thread";
+            case BLOCKED_LOG -> "nobody reads its output, so its audit log is full";
+            default -> "it does not reach the store, although other nodes do";
+        };
     }
 
     /** Returns what an operator should look at. */
@@ -29,8 +41,11 @@ public final class EvictionText {
                     case UNREACHABLE -> "Check its machine and its network.";
                     case LATE -> "Check its processor time, its heap and its network.";
                     case BROKEN_LINKS -> "Check both ends, and the firewalls between them, at parvi.node.port.";
-                    case WITHOUT_STORE -> "Check its way to the store: DNS, firewalls and proxies.";
+                    case WITHOUT_STORE, SLOW_STORE -> "Check its way to the store: DNS, firewalls and proxies.";
+                    case FAILING_STORE -> "Check its credentials and its rights in the store. Its log has the errors.";
+                    case BLOCKED_THREADS -> "Check its processor time, and its threads with jcmd PID Thread.print.";
+                    case BLOCKED_LOG -> "Check the collector of its log.";
                 }
-                + " Keep restarting it: it joins when it reaches the store and all members.";
+                + " Keep restarting it: it joins when it can work, and reaches all members.";
     }
 }

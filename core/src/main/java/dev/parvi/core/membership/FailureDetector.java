@@ -1,6 +1,7 @@
 package dev.parvi.core.membership;
 
 import dev.parvi.protobuf.DelayReport;
+import dev.parvi.protobuf.Eviction.Cause;
 import dev.parvi.protobuf.PeerReport;
 import dev.parvi.protobuf.StoreMember;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class FailureDetector {
     private final long self;
     private final FailureTimes settings;
     private final StoreLink store;
+    private final OwnWork work;
     private final Allowance pauses;
     private final Set<Long> started = new HashSet<>();
 
@@ -68,10 +70,19 @@ public final class FailureDetector {
     /** The nodes whose ports are tried, and the value for {@link #onHandshakes}. */
     public record DuePorts(List<Long> nodes, long begun) {}
 
+    /** Whether the work of this node must be compared with that of the others. */
+    public enum Comparison {
+        /** It has no others, or is no member. */
+        IMPOSSIBLE,
+        UNNEEDED,
+        NEEDED
+    }
+
     public FailureDetector(long self, FailureTimes settings, long now) {
         this.self = self;
         this.settings = settings;
         this.store = new StoreLink(settings);
+        this.work = new OwnWork(settings, store);
         this.pauses = new Allowance(settings.tolerance());
         this.roundAt = now;
         this.alertUntil = now;
@@ -100,12 +111,26 @@ public final class FailureDetector {
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
     }
 
+    /** Returns the argument for {@link WorkCheck#advance}. */
+    public synchronized Comparison comparison(long now) {
+        if (peers.isEmpty() || !store.isAsked()) return Comparison.IMPOSSIBLE;
+        return store.isPrompt() && stuckPeers(now).isEmpty() ? Comparison.UNNEEDED : Comparison.NEEDED;
+    }
+
+    /** Returns the other nodes that report that they are stuck, each with its obstacle. */
+    public synchronized Map<Long, Cause> stuckPeers(long now) {
+        var stuck = new HashMap<Long, Cause>();
+        for (var peer : peers.values())
+            if (peer.isStuck(now)) stuck.put(peer.id, Judgement.obstacleIn(peer.report.getPeers()));
+        return stuck;
+    }
+
     /**
      * Call it once in each round.
      *
      * @param storeSilence see {@link dev.parvi.core.membership.StoreMembership#storeSilence}
      */
-    public synchronized Probes advance(ClusterView current, OptionalLong storeSilence, long now) {
+    public synchronized Probes advance(ClusterView current, OptionalLong storeSilence, WorkState checked, long now) {
         var running = running(now);
         var millis = running - runningAtRound;
         if (now - roundAt > settings.acceptablePause()) pauses.onFailing(now - roundAt);
@@ -114,12 +139,13 @@ public final class FailureDetector {
         runningAtRound = running;
         adopt(current, running);
         store.onSilence(storeSilence, running);
+        work.onChecked(checked, running);
         // If all nodes are slow, the cluster is busy, and would be busier with a node less.
         var blamesSlow = peers.size() == 1
                 || !nodesWith(peer -> !peer.link.isLate(running)).isEmpty();
         for (var peer : peers.values()) {
             judgeLink(peer, blamesSlow, millis, running);
-            judgeStore(peer, millis, now);
+            judgeWork(peer, millis, now);
         }
         if (!current.hasUnreachable() || !isInAgreedMajority(now)) undecidedSince = running;
         return probe(running, now);
@@ -155,10 +181,11 @@ public final class FailureDetector {
                 && !peer.link.hasPortFailed();
     }
 
-    private void judgeStore(Peer peer, long millis, long now) {
-        if (store.isReconnecting(running(now))) peer.withoutStore.restore();
-        else if (!peer.isWitness(now) || !peer.report.getPeers().getLacksStore()) peer.withoutStore.onWorking(millis);
-        else if (store.isPrompt()) peer.withoutStore.onFailing(millis);
+    private void judgeWork(Peer peer, long millis, long now) {
+        var running = running(now);
+        if (work.isRecovering(running)) peer.stuck.restore();
+        else if (!peer.isStuck(now)) peer.stuck.onWorking(millis);
+        else if (work.outdoes(peer.report, peer.link.age(running) < START_MILLIS)) peer.stuck.onFailing(millis);
     }
 
     private Probes probe(long running, long now) {
@@ -194,7 +221,8 @@ public final class FailureDetector {
 
     public synchronized DelayReport report(long now) {
         var running = running(now);
-        var observed = PeerReport.newBuilder().setObserver(self).setLacksStore(store.isLacking());
+        var observed = PeerReport.newBuilder().setObserver(self).setIsStuck(work.isStuck());
+        if (work.isStuck()) observed.setObstacle(work.obstacle());
         var own = Math.max(pauses.usedPercent(), store.trouble(running));
         if (own > 0) observed.putTrouble(self, own);
         for (var peer : peers.values()) {
@@ -202,13 +230,15 @@ public final class FailureDetector {
             if (trouble > 0) observed.putTrouble(peer.id, trouble);
             if (peer.link.isRefusing(running)) observed.addRefusing(peer.id);
             if (peer.link.isUnreachable(running)) observed.addUnreachable(peer.id);
-            if (peer.withoutStore.isUsedUp()) observed.addWithoutStore(peer.id);
+            if (peer.stuck.isUsedUp()) observed.addStuck(peer.id);
         }
         return DelayReport.newBuilder()
                 .setObserver(self)
                 .setHasStarted(started.contains(self))
                 .addAllLate(nodesWith(peer -> peer.link.isLate(running)))
                 .setIsCalm(isCalm(running))
+                .setLagMillis(work.isStuck() ? work.lagMillis() : 0)
+                .setWorkPerSecond(work.isStuck() ? work.perSecond() : 0)
                 .setPeers(observed)
                 .build();
     }
@@ -258,7 +288,7 @@ public final class FailureDetector {
     }
 
     private boolean isCalm(long running) {
-        return !store.isLacking()
+        return !work.isStuck()
                 && !cluster.hasUnreachable()
                 && peers.values().stream().noneMatch(peer -> peer.link.isSuspect(running));
     }
@@ -274,13 +304,17 @@ public final class FailureDetector {
     private final class Peer {
         private final long id;
         private final PeerLink link;
-        private final Allowance withoutStore = new Allowance(settings.storeTolerance());
+        private final Allowance stuck = new Allowance(settings.stuckTolerance());
         private DelayReport report = DelayReport.getDefaultInstance();
         private long reportedAt = Long.MIN_VALUE / 2;
 
         Peer(long id, long running) {
             this.id = id;
             this.link = new PeerLink(settings, running);
+        }
+
+        boolean isStuck(long now) {
+            return isWitness(now) && report.getPeers().getIsStuck();
         }
 
         /** The last words of a process that has ended do not count. */

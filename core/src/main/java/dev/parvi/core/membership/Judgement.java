@@ -34,8 +34,8 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
         var gone = 2 * witnesses.size() < members.size() ? List.<Eviction>of() : gone(members, witnesses);
         if (!gone.isEmpty()) return new Judgement(gone, hasMajority);
 
-        var withoutStore = withoutStore(members, witnesses);
-        if (!withoutStore.isEmpty()) return new Judgement(withoutStore, true);
+        var stuck = stuck(members, witnesses);
+        if (!stuck.isEmpty()) return new Judgement(stuck, true);
 
         if (witnesses.stream().noneMatch(report -> report.getTroubleMap().containsValue(Observations.BROKEN)))
             return NONE;
@@ -70,20 +70,23 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
                 .toList();
     }
 
-    /** These nodes still report that they lack the store, and a node that has it has waited long enough for them. */
-    private static List<Eviction> withoutStore(List<StoreMember> members, List<PeerReport> witnesses) {
+    /** These nodes still report that they are stuck, and a node that can work has waited long enough for them. */
+    private static List<Eviction> stuck(List<StoreMember> members, List<PeerReport> witnesses) {
         var overdue = witnesses.stream()
-                .filter(report -> !report.getLacksStore())
-                .flatMap(report -> report.getWithoutStoreList().stream())
-                .collect(Collectors.toSet());
-        var confirmed = witnesses.stream()
-                .filter(report -> report.getLacksStore() && overdue.contains(report.getObserver()))
-                .map(PeerReport::getObserver)
+                .filter(report -> !report.getIsStuck())
+                .flatMap(report -> report.getStuckList().stream())
                 .collect(Collectors.toSet());
         return members.stream()
-                .filter(node -> confirmed.contains(node.getId()))
-                .map(node -> eviction(node, Cause.WITHOUT_STORE).build())
+                .filter(node -> overdue.contains(node.getId()))
+                .flatMap(node -> witnesses.stream()
+                        .filter(report -> report.getObserver() == node.getId() && report.getIsStuck())
+                        .map(report -> eviction(node, obstacleIn(report)).build()))
                 .toList();
+    }
+
+    static Cause obstacleIn(PeerReport report) {
+        var isNamed = report.getObstacle() != Cause.CAUSE_UNSPECIFIED && report.getObstacle() != Cause.UNRECOGNIZED;
+        return isNamed ? report.getObstacle() : Cause.WITHOUT_STORE;
     }
 
     static Eviction.Builder eviction(StoreMember node, Cause cause) {

@@ -2,15 +2,18 @@ package dev.parvi.core.membership;
 
 import dev.parvi.protobuf.Eviction;
 import dev.parvi.protobuf.Eviction.Cause;
+import java.util.Set;
 
 /**
- * Decides when a new node may join. It must reach all members. While the cluster misses a node that was evicted for its links or delays, it must do
- * so for a while without a failure, because it may be that node with the same fault. An address cannot tell: a pod gets a new one.
+ * Decides when a new node may join. It must reach all members. While the cluster misses a node that was evicted for its links, delays or work, it must
+ * do so and complete its {@link WorkCheck} for a while without a failure, because it may be that node with the same fault. An address cannot tell: a pod gets a new one.
  */
 public final class Probation {
     private static final long FIRST_MILLIS = 5_000;
     private static final long MILLIS_MAX = 30_000;
     private static final long REMEMBERED_MILLIS = 600_000;
+    private static final Set<Cause> OF_WORK =
+            Set.of(Cause.FAILING_STORE, Cause.SLOW_STORE, Cause.BLOCKED_THREADS, Cause.BLOCKED_LOG);
 
     private final FailureTimes settings;
     private final long millisMax;
@@ -29,14 +32,20 @@ public final class Probation {
     public long millisFor(Roster roster, long timeOfDay) {
         var recent = roster.list().getEvictionsList().stream()
                 .filter(eviction -> eviction.getCause() != Cause.UNLOCKED && eviction.getCause() != Cause.REFUSING)
-                .filter(eviction -> timeOfDay - eviction.getTimeMillis() < REMEMBERED_MILLIS)
+                .filter(eviction ->
+                        timeOfDay - eviction.getTimeMillis() < REMEMBERED_MILLIS || isMissedForWork(eviction))
                 .toList();
         if (recent.stream().allMatch(Eviction::getIsReplaced)) return 0;
         var times = recent.stream().map(Eviction::getTimeMillis).distinct().count();
         return Math.min(millisMax, FIRST_MILLIS << Math.min(times - 1, Byte.SIZE));
     }
 
-    /** Adds the result of a check of all members and the store. A check that ends late has failed, because this process or the store was slow. */
+    /** A node with such a fault passes the check of the members, so only a probation keeps it out, however long the fault lasts. */
+    private static boolean isMissedForWork(Eviction eviction) {
+        return !eviction.getIsReplaced() && OF_WORK.contains(eviction.getCause());
+    }
+
+    /** Adds the result of a check of all members and of the node's work. A check that ends late has failed, because this process or the store was slow. */
     public void onChecked(boolean hasReachedAll, long now) {
         if (!hasReachedAll || now - checkedAt > settings.storePause()) flawlessSince = now;
         checkedAt = now;

@@ -126,7 +126,7 @@ final class RollCall {
 
     private boolean canAppend(StoreMember node) {
         var report = observed.reports().get(node.getId());
-        return report != null && !report.getLacksStore();
+        return report != null && !report.getIsStuck();
     }
 
     private long rank(Predicate<StoreMember> competes) {

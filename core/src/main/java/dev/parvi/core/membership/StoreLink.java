@@ -7,15 +7,11 @@ final class StoreLink {
     /** The roster is read twice a second, so a longer silence is a slow read. */
     private static final long PROMPT_MILLIS = 1_200;
 
-    /** Drivers back off, so other nodes may need as long as an outage has lasted to connect again, up to this time. */
-    private static final long RECONNECT_MILLIS = 30_000;
-
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final FailureTimes settings;
     private OptionalLong silence = OptionalLong.empty();
     private long slowAt = NEVER;
-    private long reconnectedAt = NEVER;
 
     StoreLink(FailureTimes settings) {
         this.settings = settings;
@@ -25,7 +21,6 @@ final class StoreLink {
     void onSilence(OptionalLong millis, long now) {
         silence = millis;
         if (silence.orElse(0) > PROMPT_MILLIS) slowAt = now;
-        if (isLacking()) reconnectedAt = Math.max(reconnectedAt, now + Math.min(silence.orElse(0), RECONNECT_MILLIS));
     }
 
     boolean isLacking() {
@@ -37,13 +32,16 @@ final class StoreLink {
         return silence.isEmpty() || silence.getAsLong() > Math.max(settings.tolerance(), settings.storePause());
     }
 
+    boolean isAsked() {
+        return silence.isPresent();
+    }
+
     boolean isPrompt() {
         return silence.isPresent() && silence.getAsLong() <= PROMPT_MILLIS;
     }
 
-    /** Returns whether an outage may still explain why another node lacks the store. */
-    boolean isReconnecting(long now) {
-        return now <= reconnectedAt;
+    long silenceMillis() {
+        return silence.orElse(0);
     }
 
     int trouble(long now) {

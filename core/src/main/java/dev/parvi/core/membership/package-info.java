@@ -28,7 +28,9 @@
  * Allowance}. Heartbeats that are all late by the same time would look healthy. But a shard coordinator allocates nothing until all nodes have
  * confirmed its last change in time, and a smaller quorum could give an entity two owners.
  *
- * <p><b>The store.</b> A node reports that it lacks the store. The others count that time only while the store answers them promptly.
+ * <p><b>Work.</b> A node reports that it is <i>stuck</i> while its {@code WorkCheck} or its reads of the roster fail or take too long. The others then
+ * run the check too, and count that time only while they do much better ({@code OwnWork}). The times of real commands would not do: they depend on the
+ * entity, on its code and on the load, and an idle node has none.
  *
  * <p>A node sends a probe and its report to three neighbours in each round, and to the others in turn. While any node has a suspicion, all send to all.
  *

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.core.membership.FailureDetector.ClusterView;
 import dev.parvi.protobuf.DelayReport;
+import dev.parvi.protobuf.Eviction.Cause;
 import dev.parvi.protobuf.PeerReport;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ final class FailureDetectorTest {
     private PortAnswer port = PortAnswer.ACCEPTED;
     private List<Long> lateForWitness = List.of();
     private boolean hasUnreachable;
+    private WorkState work = new WorkState(0, Cause.SLOW_STORE, true, false, 0);
     private long storeSilence;
     private long now;
 
@@ -74,7 +76,7 @@ final class FailureDetectorTest {
         port = PortAnswer.NONE;
         storeSilence = 3_001;
         run(20_000);
-        assertThat(report().getLacksStore()).isTrue();
+        assertThat(report().getIsStuck()).isTrue();
 
         storeSilence = 0;
         run(3_750);
@@ -139,9 +141,19 @@ final class FailureDetectorTest {
 
         storeSilence = 1_200;
         run(5_750);
-        assertThat(report().getWithoutStoreList()).isEmpty();
+        assertThat(report().getStuckList()).isEmpty();
         run(250);
-        assertThat(report().getWithoutStoreList()).containsExactly(OBSERVED);
+        assertThat(report().getStuckList()).containsExactly(OBSERVED);
+    }
+
+    @Test
+    void the_time_of_a_stuck_node_counts_only_after_this_node_has_written() {
+        withoutStore.add(OBSERVED);
+        work = new WorkState(0, Cause.SLOW_STORE, false, false, 0);
+        run(20_000);
+
+        assertThat(detector.comparison(now)).isEqualTo(FailureDetector.Comparison.NEEDED);
+        assertThat(report().getStuckList()).isEmpty();
     }
 
     @Test
@@ -152,9 +164,9 @@ final class FailureDetectorTest {
 
         storeSilence = 0;
         run(15_750);
-        assertThat(report().getWithoutStoreList()).isEmpty();
+        assertThat(report().getStuckList()).isEmpty();
         run(250);
-        assertThat(report().getWithoutStoreList()).containsExactly(OBSERVED);
+        assertThat(report().getStuckList()).containsExactly(OBSERVED);
     }
 
     @Test
@@ -199,7 +211,7 @@ final class FailureDetectorTest {
         for (var end = now + millis; now < end; ) {
             now += ROUND_MILLIS;
             var view = new ClusterView(JudgementTest.members(3), Set.of(), hasUnreachable);
-            var probes = detector.advance(view, OptionalLong.of(storeSilence), now);
+            var probes = detector.advance(view, OptionalLong.of(storeSilence), work, now);
             for (var node : probes.receivers()) {
                 if (silent.contains(node)) continue;
                 detector.onAnswer(node, probes.sent(), now);
@@ -215,7 +227,7 @@ final class FailureDetectorTest {
                 .setObserver(node)
                 .setHasStarted(true)
                 .addAllLate(lateForWitness)
-                .setPeers(JudgementTest.from(node).setLacksStore(withoutStore.contains(node)))
+                .setPeers(JudgementTest.from(node).setIsStuck(withoutStore.contains(node)))
                 .build();
     }
 

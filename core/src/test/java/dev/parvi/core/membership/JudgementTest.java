@@ -48,14 +48,14 @@ final class JudgementTest {
 
     @Test
     void a_node_goes_for_the_store_only_while_it_lacks_it_and_one_that_has_it_has_waited() {
-        var lacking = from(2).setLacksStore(true);
-        var evicting = judge(3, from(1).addWithoutStore(2), lacking);
+        var lacking = from(2).setIsStuck(true);
+        var evicting = judge(3, from(1).addStuck(2), lacking);
 
         assertThat(causes(evicting)).containsExactly("2 WITHOUT_STORE");
         assertThat(evicting.isFinal()).isTrue();
         assertThat(evicting.isProven()).isFalse();
-        assertThat(causes(judge(3, from(1).addWithoutStore(2), from(2)))).isEmpty();
-        assertThat(causes(judge(3, from(1).addWithoutStore(2).setLacksStore(true), lacking)))
+        assertThat(causes(judge(3, from(1).addStuck(2), from(2)))).isEmpty();
+        assertThat(causes(judge(3, from(1).addStuck(2).setIsStuck(true), lacking)))
                 .isEmpty();
         assertThat(causes(judge(3, from(1), lacking))).isEmpty();
     }
@@ -77,7 +77,7 @@ final class JudgementTest {
         var broken = from(2).putTrouble(1, 100);
 
         assertThat(judge(3, from(1), broken, from(3).putTrouble(1, 10)).ids()).containsExactly(1L);
-        assertThat(judge(3, from(1).setLacksStore(true), broken, from(3).putTrouble(2, 90))
+        assertThat(judge(3, from(1).setIsStuck(true), broken, from(3).putTrouble(2, 90))
                         .ids())
                 .containsExactly(1L);
     }

@@ -50,7 +50,7 @@ public final class ClusterEntry {
         var url = Passwords.location(EventStoreExtension.of(system).settings().store());
         var self = Cluster.get(system).selfAddress();
         var description = "this node (" + self + ", cluster \"" + name + "\", store " + url + ")";
-        var check = new JoinCheck(system, settings, started.logs(), progress);
+        var check = new JoinCheck(system, settings, started, progress);
         NodeSetup.of(system)
                 .onStoreOpened(
                         new NodeSetup.Founder(name, description, started.membership(), progress, check::attempt));

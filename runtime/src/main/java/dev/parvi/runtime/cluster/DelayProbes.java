@@ -1,11 +1,13 @@
 package dev.parvi.runtime.cluster;
 
 import dev.parvi.core.membership.FailureDetector;
-import dev.parvi.core.membership.StoreMembership;
 import dev.parvi.protobuf.DelayProbe;
 import dev.parvi.protobuf.DelayReport;
+import dev.parvi.protobuf.Eviction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
@@ -18,16 +20,20 @@ import org.apache.pekko.cluster.ClusterEvent.MemberExited;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Exchanges the probes and reports of the {@link FailureDetector}. A probe travels in an {@link Identify}, which each actor of each release answers. */
 final class DelayProbes extends AbstractActorWithTimers {
+    private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
     private static final String NAME = "parvi-delay-detector";
 
     private final ActorSystem system = getContext().getSystem();
     private final Cluster cluster = Cluster.get(system);
     private final Departures departures = new Departures(system);
     private final FailureDetector detector;
-    private final StoreMembership membership;
+    private final NodeMembership inStore;
+    private Set<Long> stuck = Set.of();
 
     enum Signal {
         ROUND,
@@ -37,14 +43,14 @@ final class DelayProbes extends AbstractActorWithTimers {
 
     private record StillExiting(Member member) {}
 
-    private DelayProbes(FailureDetector detector, StoreMembership membership) {
+    private DelayProbes(FailureDetector detector, NodeMembership inStore) {
         this.detector = detector;
-        this.membership = membership;
+        this.inStore = inStore;
     }
 
     /** Starts the actor on the resolver's dispatcher, where requests cannot delay it. It stops with the actor system. */
-    static ActorRef start(ActorSystem system, FailureDetector detector, StoreMembership membership) {
-        var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector, membership));
+    static ActorRef start(ActorSystem system, FailureDetector detector, NodeMembership inStore) {
+        var props = Props.create(DelayProbes.class, () -> new DelayProbes(detector, inStore));
         return system.actorOf(
                 props.withDispatcher(Cluster.get(system).settings().UseDispatcher()), NAME);
     }
@@ -72,7 +78,9 @@ final class DelayProbes extends AbstractActorWithTimers {
 
     private void advance() {
         var now = FailureWatch.now();
-        var probes = detector.advance(departures.view(), membership.storeSilence(), now);
+        var work = inStore.work().advance(detector.comparison(now));
+        var probes = detector.advance(departures.view(), inStore.membership().storeSilence(), work, now);
+        logStuck(detector.stuckPeers(now));
         PekkoShortcuts.letResolverDecide(system, detector.letsResolverDecide(now));
         for (var member : departures.members(probes.receivers())) {
             var probe = DelayProbe.newBuilder()
@@ -82,6 +90,18 @@ final class DelayProbes extends AbstractActorWithTimers {
             send(member, PekkoShortcuts.REPLICATOR, new Identify(probe.toByteArray()));
         }
         inform(probes.receivers());
+    }
+
+    /** The line also shows whether the log of this node is blocked too. */
+    private void logStuck(Map<Long, Eviction.Cause> obstacles) {
+        if (obstacles.keySet().equals(stuck)) return;
+        for (var member : departures.members(obstacles.keySet()))
+            if (!stuck.contains(Departures.numberOf(member)))
+                LOG.info(
+                        "Node {} reports that its work does not complete: {}",
+                        member.address(),
+                        obstacles.get(Departures.numberOf(member)));
+        stuck = obstacles.keySet();
     }
 
     private void onExiting(Member member) {

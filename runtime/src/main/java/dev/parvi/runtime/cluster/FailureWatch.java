@@ -35,7 +35,7 @@ public final class FailureWatch {
         this.membership = inStore.membership();
         // Nothing waits for it, because each round of the probes corrects the resolver.
         var unused = PekkoShortcuts.takeOverResolver(system);
-        this.probes = DelayProbes.start(system, detector, membership);
+        this.probes = DelayProbes.start(system, detector, inStore);
         inStore.watchWith(() -> detector.observations(now()), departures::remove);
     }
 

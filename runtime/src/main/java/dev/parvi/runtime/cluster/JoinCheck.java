@@ -6,6 +6,8 @@ import dev.parvi.core.membership.FailureTimes;
 import dev.parvi.core.membership.PortAnswer;
 import dev.parvi.core.membership.Probation;
 import dev.parvi.core.membership.Roster;
+import dev.parvi.core.membership.WorkCheck;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.StoreMember;
 import dev.parvi.runtime.config.JoinProgress;
 import dev.parvi.runtime.config.NodeSettings;
@@ -20,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -39,13 +42,15 @@ public final class JoinCheck {
     private final NodeSettings node;
     private final FailureTimes settings;
     private final Logs logs;
+    private final WorkCheck work;
     private final JoinProgress progress;
 
-    public JoinCheck(ActorSystem system, NodeSettings node, Logs logs, JoinProgress progress) {
+    public JoinCheck(ActorSystem system, NodeSettings node, NodeMembership inStore, JoinProgress progress) {
         this.system = system;
         this.node = node;
         this.settings = FailureSettings.from(system.settings().config());
-        this.logs = logs;
+        this.logs = inStore.logs();
+        this.work = inStore.work();
         this.progress = progress;
     }
 
@@ -70,13 +75,27 @@ public final class JoinCheck {
         var probation = new Probation(settings, node.formation().giveUpAfter().toMillis(), begun);
         for (var roster = Optional.of(first); roster.isPresent(); roster = next(roster.get())) {
             var millis = probation.millisFor(roster.get(), System.currentTimeMillis());
+            var obstacle = millis > 0 ? obstacleOfWork() : "";
             var missed = missed(addressesIn(roster.get()), millis > 0);
-            probation.onChecked(missed.isEmpty(), FailureWatch.now());
-            if (missed.isEmpty() && probation.hasLasted(millis)) return roster;
-            progress.onSearch(describe(missed, millis));
-            if (!missed.isEmpty() && FailureWatch.now() - begun > ATTEMPT_MILLIS) break;
+            var hasPassed = missed.isEmpty() && obstacle.isEmpty();
+            probation.onChecked(hasPassed, FailureWatch.now());
+            if (hasPassed && probation.hasLasted(millis)) return roster;
+            progress.onSearch(
+                    obstacle.isEmpty() ? describe(missed, millis) : "it joins when it can work, but " + obstacle);
+            if (!hasPassed && FailureWatch.now() - begun > ATTEMPT_MILLIS) break;
         }
         return Optional.empty();
+    }
+
+    private String obstacleOfWork() {
+        try {
+            work.run().orTimeout(settings.storePause(), TimeUnit.MILLISECONDS).join();
+            return "";
+        } catch (CompletionException failure) {
+            return failure.getCause() instanceof TimeoutException
+                    ? "a write to the store takes longer than " + settings.storePause() + " ms"
+                    : String.valueOf(Failures.cause(failure).getMessage());
+        }
     }
 
     private Optional<Roster> next(Roster roster) {
@@ -125,7 +144,7 @@ public final class JoinCheck {
 
     private String describe(Set<String> missed, long millis) {
         if (missed.isEmpty())
-            return "a node was removed for its links or delays, so this one joins when it has reached all members for "
+            return "a node was removed for its links, delays or work, so this one joins when it has reached all members and the store for "
                     + millis / 1_000 + " s without a failure";
         return "it joins when it reaches all members, but " + String.join(", ", missed)
                 + " did not answer in time. They and this node must reach each other at parvi.node.host and parvi.node.port, here "

@@ -5,6 +5,7 @@ import dev.parvi.core.membership.Observations;
 import dev.parvi.core.membership.Pauses;
 import dev.parvi.core.membership.Quorums;
 import dev.parvi.core.membership.SuspectText;
+import dev.parvi.core.membership.WorkCheck;
 import dev.parvi.core.time.Moment;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.Eviction;
@@ -40,6 +41,8 @@ public final class NodeMembership extends MembershipThread {
     private final Cluster cluster;
     private final Predicate<StoreMember> hasEnded;
     private final ActorRef promises;
+    private final NodeWorksite worksite;
+    private final WorkCheck work;
     private volatile @Nullable Seen seen;
     private volatile Supplier<Observations> observations = () -> Observations.NONE;
     private volatile Consumer<Eviction> onEvicted = eviction -> {};
@@ -57,6 +60,8 @@ public final class NodeMembership extends MembershipThread {
         this.system = system;
         this.cluster = Cluster.get(system);
         this.hasEnded = hasEnded;
+        this.worksite = new NodeWorksite(system.dispatcher(), store);
+        this.work = new WorkCheck(worksite, logs(), self.getId());
         this.promises = system.actorOf(
                 Props.create(Promises.class, Promises::new)
                         .withDispatcher(cluster.settings().UseDispatcher()),
@@ -81,6 +86,15 @@ public final class NodeMembership extends MembershipThread {
     public void watchWith(Supplier<Observations> detector, Consumer<Eviction> removal) {
         onEvicted = removal;
         observations = detector;
+    }
+
+    /** Lets loads that fail or hang raise a doubt whether this node can work. */
+    public void watchLoads(Supplier<WorkCheck.Totals> loads) {
+        worksite.countLoads(loads);
+    }
+
+    WorkCheck work() {
+        return work;
     }
 
     /** Connects the code that this node runs. Call it before the node joins. */

@@ -11,6 +11,10 @@ enum Ailment {
     /** Paused for four fifths of the time. */
     GRAY(false),
     WITHOUT_STORE(false),
+    CANNOT_WRITE(false),
+    SLOW_STORE(false),
+    BLOCKED_THREADS(false),
+    BLOCKED_LOG(false),
     ISOLATED(false),
     ISOLATED_WITHOUT_STORE(false),
     DEAF(false),
@@ -56,6 +60,13 @@ enum Ailment {
             case FREEZE -> one.pause(Integer.MAX_VALUE);
             case GRAY -> cluster.alternate(6_000, () -> one.pause(6_000), 1_500, () -> {});
             case WITHOUT_STORE -> one.hasStore = false;
+            case CANNOT_WRITE -> one.canWrite = false;
+            case SLOW_STORE -> one.storeDelayMillis = 2_000;
+            case BLOCKED_THREADS -> one.threadDelayMillis = Integer.MAX_VALUE;
+            case BLOCKED_LOG -> {
+                one.isLogRead = false;
+                one.hasRoomInLog = false;
+            }
             case ISOLATED, LINK_DROPS -> both.accept(SickMachine.Connection::drop);
             case ISOLATED_WITHOUT_STORE -> {
                 one.hasStore = false;

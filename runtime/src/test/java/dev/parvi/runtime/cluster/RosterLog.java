@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A simulated store that holds only the roster. */
+/** A simulated store that holds only the roster. It counts the appends of work checks, and forgets them. */
 final class RosterLog {
     /** A request that does not reach the store fails within this time, even if the store returns earlier. */
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -21,6 +21,7 @@ final class RosterLog {
     /** The machines that have tried an append. */
     final Set<SickMachine> writers = new HashSet<>();
 
+    long checks;
     long readMillis = 2;
     long writeMillis = 10;
 
@@ -51,7 +52,7 @@ final class RosterLog {
 
         private <T> CompletableFuture<T> request(long millis, Supplier<T> work) {
             var result = new CompletableFuture<T>();
-            if (machine.hasStore) loop.after(millis, () -> result.complete(work.get()));
+            if (machine.hasStore) loop.after(millis + machine.storeDelayMillis, () -> result.complete(work.get()));
             else loop.after(loop.below(TIMEOUT_MILLIS), () -> result.completeExceptionally(new NotServing("away")));
             return result;
         }
@@ -68,6 +69,10 @@ final class RosterLog {
 
         @Override
         public CompletableFuture<Boolean> append(String name, long expectedHead, List<EventRecord> added) {
+            if (!machine.canWrite)
+                return request(0, () -> true)
+                        .thenCompose(refused -> CompletableFuture.failedFuture(new NotServing("its rights are away")));
+            if (!name.equals(Roster.LOG)) return request(writeMillis, () -> ++checks > 0);
             writers.add(machine);
             return request(writeMillis, () -> {
                 if (expectedHead != events.size()) return false;
@@ -90,7 +95,7 @@ final class RosterLog {
 
         @Override
         public CompletableFuture<Void> erase(String name, long revision) {
-            throw new UnsupportedOperationException();
+            return request(writeMillis, () -> true).thenAccept(erased -> {});
         }
     }
 }

@@ -81,6 +81,7 @@ final class SickCluster {
         lost.clear();
         admitted.clear();
         store.writers.clear();
+        store.checks = 0;
         trace.clear();
     }
 
@@ -161,7 +162,7 @@ final class SickCluster {
         return !members.isEmpty()
                 && members.stream()
                         .allMatch(each -> each.isAlive()
-                                && each.machine.hasStore
+                                && each.machine.canWork()
                                 && !each.machine.isPaused()
                                 && each.gossip.isSettled()
                                 && each.view().others().size() == members.size() - 1

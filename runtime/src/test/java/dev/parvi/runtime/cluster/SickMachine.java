@@ -23,6 +23,12 @@ final class SickMachine {
 
     boolean hasPower = true;
     boolean hasStore = true;
+    boolean canWrite = true;
+    boolean isLogRead = true;
+    boolean hasRoomInLog = true;
+    long storeDelayMillis;
+    long threadDelayMillis;
+    long commandsPerSecond = 100;
     long pausedUntil;
 
     /** How long a process of this machine is silent after its join, before it has started. */
@@ -51,9 +57,18 @@ final class SickMachine {
         return pausedUntil > loop.now();
     }
 
+    boolean canWork() {
+        return hasStore && canWrite && hasRoomInLog && storeDelayMillis == 0 && threadDelayMillis == 0;
+    }
+
     void heal() {
         hasPower = true;
         hasStore = true;
+        canWrite = true;
+        isLogRead = true;
+        hasRoomInLog = true;
+        storeDelayMillis = 0;
+        threadDelayMillis = 0;
         pausedUntil = 0;
         connections.values().forEach(Connection::heal);
     }

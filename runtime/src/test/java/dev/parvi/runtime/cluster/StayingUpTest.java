@@ -4,10 +4,12 @@ import static dev.parvi.runtime.cluster.SickCluster.SERVED_WITHIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -101,6 +103,106 @@ final class StayingUpTest {
                         Ailment.WITHOUT_STORE,
                         "Node " + cluster.machine(0)
                                 + " is removed: it does not reach the store, although other nodes do"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            CANNOT_WRITE    | its writes to the store fail, although those of other nodes succeed
+            SLOW_STORE      | the store answers it much later than other nodes
+            BLOCKED_THREADS | its requests get no thread
+            BLOCKED_LOG     | nobody reads its output, so its audit log is full
+            """)
+    void a_node_that_cannot_work_is_named_with_its_obstacle(Ailment ailment, String obstacle) {
+        SickCluster.run(
+                3,
+                1,
+                cluster -> requireLog(cluster, ailment, "Node " + cluster.machine(0) + " is removed: " + obstacle));
+    }
+
+    @Test
+    void a_node_that_cannot_write_goes() {
+        lastingFault(Ailment.CANNOT_WRITE, 3, 1, 0);
+    }
+
+    @Test
+    void a_node_that_cannot_work_stays_out_however_long_that_lasts() {
+        SickCluster.run(3, 1, cluster -> {
+            Ailment.BLOCKED_LOG.strike(cluster, cluster.machine(0), cluster.machine(0));
+            cluster.loop.sleep(800_000);
+
+            assertThat(cluster.admitted).isEmpty();
+            assertThat(cluster.serves()).isTrue();
+        });
+    }
+
+    @Test
+    void a_healthy_cluster_writes_nothing_to_check_its_work() {
+        SickCluster.run(3, 1, cluster -> {
+            cluster.loop.sleep(60_000);
+
+            assertThat(cluster.store.checks).isZero();
+        });
+    }
+
+    /** Only one node has commands, so the others do not notice the fault by themselves. */
+    @Test
+    void a_store_that_is_read_only_for_all_costs_no_node() {
+        requireNoLoss(cluster -> {
+            cluster.allBut(cluster.machine(0)).forEach(idle -> idle.commandsPerSecond = 0);
+            cluster.machines.forEach(machine -> machine.canWrite = false);
+            cluster.loop.sleep(60_000);
+            for (var machine : cluster.allBut(cluster.machine(0))) machine.canWrite = true;
+            cluster.loop.sleep(12_000);
+            cluster.heal();
+        });
+    }
+
+    @Test
+    void nodes_whose_work_is_similarly_slow_all_stay() {
+        requireNoLoss(cluster -> {
+            cluster.machines.forEach(machine -> machine.threadDelayMillis = 2_000);
+            cluster.machine(0).threadDelayMillis = 5_000;
+        });
+    }
+
+    @Test
+    void the_busiest_node_stays_although_its_work_waits() {
+        requireNoLoss(cluster -> {
+            cluster.machine(0).commandsPerSecond = 5_000;
+            cluster.machine(0).threadDelayMillis = 4_000;
+        });
+    }
+
+    @Test
+    void a_log_that_blocks_on_all_nodes_costs_none_although_only_one_has_filled_its_queue() {
+        requireNoLoss(cluster -> {
+            cluster.machines.forEach(machine -> machine.isLogRead = false);
+            cluster.machine(0).hasRoomInLog = false;
+        });
+    }
+
+    @Test
+    void a_new_node_may_be_slow_at_first() {
+        SickCluster.run(3, 1, cluster -> {
+            var restarted = cluster.machine(1);
+            cluster.kill(restarted);
+            cluster.await("it joins", SERVED_WITHIN, () -> !cluster.admitted.isEmpty());
+            restarted.threadDelayMillis = 5_000;
+            cluster.loop.sleep(25_000);
+            cluster.heal();
+            cluster.loop.sleep(SERVED_WITHIN);
+
+            assertThat(cluster.lost).containsExactly(restarted);
+        });
+    }
+
+    private static void requireNoLoss(Consumer<SickCluster> fault) {
+        SickCluster.run(3, 1, cluster -> {
+            fault.accept(cluster);
+            cluster.loop.sleep(60_000);
+
+            assertThat(cluster.lost).isEmpty();
+        });
     }
 
     @Test

@@ -6,9 +6,12 @@ import dev.parvi.core.membership.Observations;
 import dev.parvi.core.membership.PortAnswer;
 import dev.parvi.core.membership.Probation;
 import dev.parvi.core.membership.Roster;
+import dev.parvi.core.membership.WorkCheck;
 import dev.parvi.testkit.simulation.loop.EventLoop;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** Connects the real {@link FailureDetector} and {@link Probation} of a simulated process with its links, as {@link FailureWatch} and {@link JoinCheck} do. */
@@ -17,6 +20,7 @@ final class WatchModel {
     private final SickCluster cluster;
     private final EventLoop loop;
     private final FailureDetector detector;
+    private final WorkCheck work;
     private boolean isConnecting;
 
     WatchModel(NodeProcess self, SickCluster cluster) {
@@ -24,6 +28,7 @@ final class WatchModel {
         this.cluster = cluster;
         this.loop = cluster.loop;
         this.detector = new FailureDetector(self.id, cluster.settings, loop.now());
+        this.work = new WorkCheck(new WorkModel(self, cluster.store), self.logs(), self.id);
         self.every(FailureDetector.ROUND_MILLIS, this::advance);
         self.every(FailureWatch.INTERVAL.toMillis(), this::checkPorts);
     }
@@ -37,7 +42,8 @@ final class WatchModel {
     }
 
     private void advance() {
-        var probes = detector.advance(surroundings(), self.membership.storeSilence(), loop.now());
+        var checked = work.advance(detector.comparison(loop.now()));
+        var probes = detector.advance(surroundings(), self.membership.storeSilence(), checked, loop.now());
         self.gossip.resolverDecides = detector.letsResolverDecide(loop.now());
         for (var node : probes.receivers()) {
             var other = cluster.process(node);
@@ -96,16 +102,26 @@ final class WatchModel {
         }
         var roster = cluster.store.roster();
         var millis = probation.millisFor(roster, loop.millis());
-        askAll(roster, hasAnswers -> {
-            var timeout = JoinCheck.HANDSHAKE_MAX.toMillis();
-            var hasReachedAll = hasAnswers
-                    && (millis == 0
-                            || roster.ids().stream().allMatch(node -> handshake(node, timeout) == PortAnswer.ACCEPTED));
-            probation.onChecked(hasReachedAll, loop.now());
-            if (hasReachedAll && probation.hasLasted(millis)) then.accept(true);
-            else if (!hasReachedAll && loop.now() - begun > JoinCheck.ATTEMPT_MILLIS) then.accept(false);
-            else self.after(FailureDetector.ROUND_MILLIS, () -> checkMembers(probation, begun, then));
-        });
+        checkWork(
+                millis > 0,
+                canWork -> askAll(roster, hasAnswers -> {
+                    var timeout = JoinCheck.HANDSHAKE_MAX.toMillis();
+                    var hasReachedAll = canWork
+                            && hasAnswers
+                            && (millis == 0
+                                    || roster.ids().stream()
+                                            .allMatch(node -> handshake(node, timeout) == PortAnswer.ACCEPTED));
+                    probation.onChecked(hasReachedAll, loop.now());
+                    if (hasReachedAll && probation.hasLasted(millis)) then.accept(true);
+                    else if (!hasReachedAll && loop.now() - begun > JoinCheck.ATTEMPT_MILLIS) then.accept(false);
+                    else self.after(FailureDetector.ROUND_MILLIS, () -> checkMembers(probation, begun, then));
+                }));
+    }
+
+    private void checkWork(boolean isNeeded, Consumer<Boolean> then) {
+        var result = isNeeded ? work.run() : CompletableFuture.completedFuture(null);
+        self.after(cluster.settings.storePause(), () -> result.completeExceptionally(new TimeoutException()));
+        var unused = result.whenComplete((done, failure) -> self.after(0, () -> then.accept(failure == null)));
     }
 
     private void askAll(Roster roster, Consumer<Boolean> then) {

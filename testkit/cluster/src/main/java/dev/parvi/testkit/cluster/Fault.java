@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fault in a cluster, or its repair, as a value. {@link TestCluster#apply} executes it. Two faults with the same notation are equal.
  *
- * <p>Except for {@link #cutStore}, network faults affect only traffic between nodes. Clients and the store can always reach every node.
+ * <p>Except for {@link #cutStore} and {@link #delayStore}, network faults affect only traffic between nodes. Clients and the store can always reach every node.
  */
 public final class Fault {
     private static final int FLAPS_MAX = 1_000;
@@ -133,6 +133,37 @@ public final class Fault {
     /** Drops what the node sends to the store, also after a restart, until the network is {@link #heal healed}. Other nodes keep the store. */
     public static Fault cutStore(String node) {
         return new Fault("cut " + node + " -> database", Needs.STORE_LINKS, cluster -> cluster.cutStore(node), heal());
+    }
+
+    /**
+     * Delays what the node sends to the store, also after a restart, until the network is {@link #heal healed}. It also needs {@link Needs#PACKETS}.
+     *
+     * @param each from 1 millisecond to ten seconds
+     */
+    public static Fault delayStore(String node, Duration each) {
+        Treatment.requireDelay(each, each);
+        return new Fault(
+                "delay " + node + " -> database " + each.toMillis() + " ms",
+                Needs.STORE_LINKS,
+                cluster -> cluster.delayStore(node, each),
+                heal());
+    }
+
+    /** Stops reading the output of the node, also after a restart, until {@link #readLog}. */
+    public static Fault blockLog(String node) {
+        return new Fault(
+                "block log " + node,
+                Needs.LOG_PIPES,
+                cluster -> cluster.logPipes(node).block(node),
+                readLog(node));
+    }
+
+    /** Reads the output of the node again. */
+    public static Fault readLog(String node) {
+        return new Fault(
+                "read log " + node,
+                Needs.LOG_PIPES,
+                cluster -> cluster.logPipes(node).unblock(node));
     }
 
     /** Cuts all traffic between two nodes, while a third can reach both, so that the nodes have different views of the cluster. */

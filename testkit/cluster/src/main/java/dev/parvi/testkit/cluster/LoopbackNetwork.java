@@ -122,7 +122,7 @@ final class LoopbackNetwork implements NodeNetwork {
      * {@code --queue-bypass} lets packets pass if no process serves the queue, so that the rules of a killed test do not cut off nodes of
      * another one.
      */
-    private static List<String> queued(PacketQueue queue) {
+    static List<String> queued(PacketQueue queue) {
         return List.of("-j", "NFQUEUE", "--queue-num", "" + queue.number(), "--queue-bypass");
     }
 

@@ -19,7 +19,9 @@ public enum Needs {
     /** Libfaketime. The cluster must be started with this requirement. */
     CLOCK,
     /** As {@link #NETWORK}, with {@code setpriv}, and with PostgreSQL or Cassandra. The cluster must be started with this requirement. */
-    STORE_LINKS;
+    STORE_LINKS,
+    /** As {@link #PROCESSES}, with {@code bash}. The cluster must be started with this requirement. */
+    LOG_PIPES;
 
     /** Whether such faults work for nodes in one JVM, on any machine. */
     boolean isMetInOneJvm() {
@@ -37,6 +39,7 @@ public enum Needs {
             case DISK -> DiskMount.missing();
             case CLOCK -> NodeClocks.missing();
             case STORE_LINKS -> StoreLinks.missing();
+            case LOG_PIPES -> LogPipes.missing();
         };
     }
 }

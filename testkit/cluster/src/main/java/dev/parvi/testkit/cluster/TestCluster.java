@@ -44,6 +44,7 @@ public final class TestCluster implements AutoCloseable {
     private final @Nullable DiskMount disk;
     private final @Nullable NodeClocks clocks;
     private final @Nullable StoreLinks storeLinks;
+    private final @Nullable LogPipes logPipes;
     private volatile Map<String, TestNode> nodes = Map.of();
 
     private TestCluster(
@@ -56,6 +57,7 @@ public final class TestCluster implements AutoCloseable {
         this.disk = needs.contains(Needs.DISK) ? DiskMount.on(dataIn(folder)) : null;
         this.clocks = needs.contains(Needs.CLOCK) ? new NodeClocks(folder) : null;
         this.storeLinks = needs.contains(Needs.STORE_LINKS) ? new StoreLinks() : null;
+        this.logPipes = needs.contains(Needs.LOG_PIPES) ? new LogPipes(folder) : null;
     }
 
     /**
@@ -161,7 +163,9 @@ public final class TestCluster implements AutoCloseable {
     private TestNode start(String name) {
         if (oneJvm != null) return oneJvm.start(name, arguments.forStartOf(name));
         var environment = clocks == null ? Map.<String, String>of() : clocks.environmentOf(name);
-        var launcher = storeLinks == null ? List.<String>of() : storeLinks.launcherOf(name);
+        var launcher = new ArrayList<String>();
+        if (logPipes != null) launcher.addAll(logPipes.launcherOf(name));
+        if (storeLinks != null) launcher.addAll(storeLinks.launcherOf(name));
         return ProcessNode.start(
                 launcher,
                 ProcessNode.Jvm.own(ProcessNode.SMALL_JVM),
@@ -291,6 +295,7 @@ public final class TestCluster implements AutoCloseable {
     private void closeProcesses() {
         loopback.close();
         if (storeLinks != null) storeLinks.close();
+        if (logPipes != null) logPipes.close();
         nodes.values().forEach(TestNode::close);
         cpu.close();
         if (clocks != null) clocks.close();
@@ -359,11 +364,26 @@ public final class TestCluster implements AutoCloseable {
     }
 
     void cutStore(String name) {
+        storeLinks(name).cut(name, arguments.current());
+    }
+
+    void delayStore(String name, Duration each) {
+        storeLinks(name).delay(name, arguments.current(), each);
+    }
+
+    LogPipes logPipes(String name) {
+        node(name);
+        if (logPipes == null)
+            throw new IllegalStateException("this cluster was not started for blocked logs: add Needs.LOG_PIPES");
+        return logPipes;
+    }
+
+    private StoreLinks storeLinks(String name) {
         node(name);
         if (storeLinks == null)
             throw new IllegalStateException(
                     "this cluster was not started for cuts of the store: add Needs.STORE_LINKS");
-        storeLinks.cut(name, arguments.current());
+        return storeLinks;
     }
 
     void heal() {

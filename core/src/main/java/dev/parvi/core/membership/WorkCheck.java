@@ -1,0 +1,148 @@
+package dev.parvi.core.membership;
+
+import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.protobuf.Eviction.Cause;
+import dev.parvi.protobuf.StoreMember;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long a node takes for a piece of work that is the same on all nodes. It needs what a command needs: a thread, room in the audit log, and
+ * reads and writes of the store. It runs no code of users and waits for no entity, so neither can make a node look sick.
+ *
+ * <p>The check uses the store only while there is a doubt, so a healthy cluster writes nothing for it. Time is counted in rounds, so a pause of the
+ * process does not count. Not thread-safe, except for {@link #run}.
+ */
+public final class WorkCheck {
+    private static final int ROUNDS_BETWEEN = 4;
+    /** Nodes share this number of logs, so that the logs of lost nodes do not add up. */
+    private static final int LOGS = 64;
+
+    private final Worksite node;
+    private final Logs logs;
+    private final StoreMember self;
+    private @Nullable Trial trial;
+    private Totals totals = new Totals(0, 0, 0);
+    private volatile long rounds;
+    /** The round in which the first trial since the last success has begun. */
+    private long unprovenSince;
+
+    private long lastRounds;
+    private Cause lastObstacle = Cause.SLOW_STORE;
+    private boolean hasFailed;
+    private boolean hasWritten;
+    private boolean isInDoubt;
+    private long perSecond;
+
+    /** What the work of a node needs besides the store. Thread-safe. */
+    public interface Worksite {
+        /** Returns the threads that serve requests and route commands. */
+        Executor threads();
+
+        /** Returns false while requests are refused because their audit lines have no room. */
+        boolean hasRoomInLog();
+
+        boolean isLogStalled();
+
+        Totals totals();
+    }
+
+    /** The appends and loads of a node: those that have ended since its start, and those that are under way. */
+    public record Totals(long completed, long failed, long pending) {}
+
+    public WorkCheck(Worksite node, Logs logs, long self) {
+        this.node = node;
+        this.logs = logs;
+        this.self = StoreMember.newBuilder().setId(self).build();
+    }
+
+    /** Does the whole work once, for a node that wants to join. */
+    public CompletableFuture<Void> run() {
+        return new Trial(true).result;
+    }
+
+    /** Call it once in each round of the {@link FailureDetector}. */
+    public WorkState advance(FailureDetector.Comparison comparison) {
+        rounds = rounds + 1;
+        if (trial != null && trial.result.isDone()) end(trial);
+        if (rounds % ROUNDS_BETWEEN == 0) {
+            count();
+            if (trial == null) begin(comparison);
+        }
+        var waited = trial != null || hasFailed ? rounds - unprovenSince : 0;
+        var isCurrent = trial != null && rounds - trial.begunAt > (hasFailed ? ROUNDS_BETWEEN : lastRounds);
+        return new WorkState(
+                Math.max(waited, lastRounds) * FailureDetector.ROUND_MILLIS,
+                trial != null && isCurrent ? trial.obstacle : lastObstacle,
+                hasWritten,
+                node.isLogStalled(),
+                perSecond);
+    }
+
+    /** If less has been completed than was pending, some of it has waited for the whole time between two counts. */
+    private void count() {
+        var before = totals;
+        totals = node.totals();
+        perSecond = totals.completed - before.completed;
+        isInDoubt |= totals.failed > before.failed || Math.min(before.pending, totals.pending) > perSecond;
+    }
+
+    private void begin(FailureDetector.Comparison comparison) {
+        var isProven = !hasFailed && lastRounds <= ROUNDS_BETWEEN;
+        if (!hasFailed) unprovenSince = rounds;
+        trial = new Trial(
+                switch (comparison) {
+                    case IMPOSSIBLE -> false;
+                    case UNNEEDED -> isInDoubt || !isProven;
+                    case NEEDED -> true;
+                });
+        isInDoubt = false;
+    }
+
+    private void end(Trial ended) {
+        trial = null;
+        hasFailed = ended.result.isCompletedExceptionally();
+        hasWritten = !hasFailed && ended.writes;
+        lastRounds = hasFailed ? 0 : rounds - ended.begunAt;
+        lastObstacle = hasFailed && ended.obstacle == Cause.SLOW_STORE ? Cause.FAILING_STORE : ended.longest();
+    }
+
+    /** One run of the work. */
+    private final class Trial {
+        private final boolean writes;
+        private final long begunAt = rounds;
+        private final CompletableFuture<Void> result;
+        private volatile Cause obstacle = Cause.BLOCKED_THREADS;
+        private volatile long threadAt;
+
+        Trial(boolean writes) {
+            this.writes = writes;
+            this.result = CompletableFuture.runAsync(this::requireRoomInLog, node.threads())
+                    .thenCompose(hasRoom -> writes ? write() : Futures.done());
+        }
+
+        private void requireRoomInLog() {
+            threadAt = rounds;
+            obstacle = Cause.BLOCKED_LOG;
+            if (!node.hasRoomInLog()) throw new IllegalStateException("the audit log has no room");
+            obstacle = Cause.SLOW_STORE;
+        }
+
+        /** An append that another node has overtaken counts too: the store has answered it. */
+        private CompletableFuture<Void> write() {
+            var log = DataKind.WORK_CHECKS.logOf(Integer.toString(Math.floorMod(self.getId(), LOGS)));
+            return logs.head(log)
+                    .thenCompose(head -> logs.append(
+                                    log, head, List.of(Logs.event(self).build()))
+                            .thenCompose(isStored -> head == 0 ? Futures.done() : logs.erase(log, head)));
+        }
+
+        Cause longest() {
+            return !hasFailed && threadAt - begunAt > rounds - threadAt ? Cause.BLOCKED_THREADS : obstacle;
+        }
+    }
+}

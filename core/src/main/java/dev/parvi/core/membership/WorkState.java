@@ -1,0 +1,14 @@
+package dev.parvi.core.membership;
+
+import dev.parvi.protobuf.Eviction.Cause;
+
+/**
+ * What the {@link WorkCheck} of a node has found.
+ *
+ * @param lagMillis how long its work takes, or for how long it has not succeeded
+ * @param obstacle what that time is spent on
+ * @param hasWritten whether its last check has written to the store
+ * @param isLogStalled whether lines of its log wait, although there may be room for more
+ * @param perSecond the appends and loads that the node completes
+ */
+public record WorkState(long lagMillis, Cause obstacle, boolean hasWritten, boolean isLogStalled, long perSecond) {}
