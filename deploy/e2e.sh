@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests Parvi on a real Kubernetes cluster, in a new namespace that is deleted afterwards: forms a cluster, then kills, drains, restarts and scales
-# its pods under a load that checks acknowledged commands. Prints a table. Requires kubectl and an image that the machines can pull.
+# its pods under a load that checks acknowledged commands. Prints a table, and keeps the logs of a failed step.
+# Requires kubectl and an image that the machines can pull.
 #   deploy/e2e.sh [--context NAME] [--image NAME] [--manifest FILE] [--keep]
 # With --values, the manifest has only what the chart needs, and Helm installs it. --tls names the secret of the client port.
 # --restore moves the service from the backup of the values to an empty store.
@@ -31,13 +32,14 @@ while [ $# -gt 0 ]; do
     --restore) empty_store=$2; shift 2 ;;
     --autoscale) autoscale=true; shift ;;
     --keep) keep=true; shift ;;
-    *) sed -n '2,9s/^# \?//p' e2e.sh >&2; exit 2 ;;
+    *) sed -n '2,10s/^# \?//p' e2e.sh >&2; exit 2 ;;
   esac
 done
 [ -n "$image" ] || image=$(sed -n 's/^ *image: "\(parvi:.*\)"$/\1/p' "$manifest" | head -n 1)
 
 namespace=parvi-e2e-$$
 output=$(mktemp)
+logs=$(cd .. && pwd)/target/$namespace
 failed=0
 cordoned=
 k() { "${kubectl[@]}" --namespace "$namespace" "$@"; }
@@ -51,6 +53,19 @@ finish() {
   rm -f "$output"
   [ -z "$cordoned" ] || k uncordon "$cordoned" >/dev/null
   if $keep; then say "kept: namespace $namespace"; else "${kubectl[@]}" delete namespace "$namespace" --wait=false >/dev/null; fi
+}
+
+# keep_logs STEP: the next step may replace the pods.
+keep_logs() {
+  local folder=$logs/${1// /-} pod
+  mkdir -p "$folder"
+  cp "$output" "$folder/load.log"
+  k get events --sort-by=.lastTimestamp >"$folder/events.txt" 2>&1 || true
+  for pod in $(k get pods --selector=app.kubernetes.io/name=parvi --output 'jsonpath={.items[*].metadata.name}'); do
+    k logs "$pod" >"$folder/$pod.log" 2>&1 || true
+    k logs "$pod" --previous >"$folder/$pod.previous.log" 2>/dev/null || rm "$folder/$pod.previous.log"
+  done
+  say "the logs of this step are in $folder"
 }
 
 field() { sed -n "s/.*\"$1\": \([0-9]*\).*/\1/p" <<<"$2"; }
@@ -107,7 +122,10 @@ row() {
   elif [ "$may_fail" = no ] && [ "$(field failedRequests "$result")" != 0 ]; then
     verdict="requests failed"
   fi
-  [ "$verdict" = ok ] || failed=1
+  if [ "$verdict" != ok ]; then
+    failed=1
+    keep_logs "$step"
+  fi
   printf '%-14s %6s %9s %5s %6s %7s %10s  %s\n' "$step" "$took" "$(field kept "$result")" "$(field lost "$result")" "$(field twice "$result")" \
     "$(field failedRequests "$result")" "$(field slowestMillis "$result")" "$verdict"
 }
