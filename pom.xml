@@ -69,6 +69,7 @@
     <google.common.protos.version>2.85.0</google.common.protos.version>
     <protovalidate.version>1.3.0</protovalidate.version>
     <cel.version>0.14.0</cel.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <guava.version>33.8.0-jre</guava.version>
     <commons.io.version>2.22.0</commons.io.version>
     <nimbus.version>10.11.2</nimbus.version>
@@ -294,6 +295,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${kubernetes.model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-server-mock</artifactId><version>${kubernetes.model.version}</version></dependency>
       <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><version>${cassandra.driver.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>

@@ -609,7 +609,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: 'The heap of a is full'
-              description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
+              description: 'Garbage collection slows the node down, and it will run out of memory. Look for a leak in your code, or increase the heap.'
               runbook: docs/runbook.md#parviheapfull
   - name: ParviCommandsLost
     interval: 1m

@@ -279,7 +279,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The heap of {{ $labels.instance }} is full'
-          description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
+          description: 'Garbage collection slows the node down, and it will run out of memory. Look for a leak in your code, or increase the heap.'
           runbook: docs/runbook.md#parviheapfull
       - alert: ParviCommandsLost
         expr: 'max by (job, namespace, service) (parvi_risk{name="restored-store"}) > 0'

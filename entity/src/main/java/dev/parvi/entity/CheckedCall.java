@@ -3,6 +3,7 @@ package dev.parvi.entity;
 import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.threads.ThreadRole;
 import java.time.Instant;
@@ -94,6 +95,7 @@ record CheckedCall<S extends Message, E extends Message>(Version<S, E> version, 
     }
 
     Rejection failed(Throwable failure) {
+        MemoryErrors.note(failure);
         var unknown = failure instanceof RuntimeException ? UnknownEnumValue.rejectionOf(command.request()) : null;
         // A consumer may run a later release than this entity, and its rejection would be final.
         if (unknown != null && command.origin().sender() != Origin.Sender.CONSUMER) return unknown;

@@ -212,6 +212,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         return version.revision();
     }
 
+    /** Returns the size of the outcomes that are kept for retries. */
+    public long outcomesBytes() {
+        return outcomes.sizeBytes();
+    }
+
     /** Returns the number of outcomes that are kept for retries. */
     public int outcomesCount() {
         return outcomes.count();

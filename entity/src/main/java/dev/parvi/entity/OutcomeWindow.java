@@ -100,6 +100,10 @@ final class OutcomeWindow {
         return kept == null ? 0 : kept.count();
     }
 
+    long sizeBytes() {
+        return kept == null ? 0 : kept.sizeBytes();
+    }
+
     /** Returns 0 if there are no outcomes. */
     long oldestMillis() {
         return kept == null || kept.count() == 0 ? 0 : kept.first().timeMillis();

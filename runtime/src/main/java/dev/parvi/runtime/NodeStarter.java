@@ -167,6 +167,8 @@ final class NodeStarter {
                 generation::known);
         entities.onStored(restores.appends());
         restores.onGeneration(next -> entities.dropAll());
+        inStore.watchLoads(entities::loads);
+        journal.admitLoads(entities::admitLoad);
         inStore.watchCode(
                 entities.runningCode()::dangerous, new Pauses(all.sharding().quarantineRetry()));
         var queries = new AvailableQueries(

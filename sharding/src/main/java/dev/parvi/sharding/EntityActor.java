@@ -1,6 +1,7 @@
 package dev.parvi.sharding;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.ScanQueries;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.membership.CodeSubject;
@@ -78,6 +79,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final boolean isPresumedNew;
     private End end = End.FAILED;
     private boolean isStopping;
+    private boolean isEvicted;
     /** Whether the recovery has left out events, because the code was quarantined. */
     private boolean hasSkippedReplay;
 
@@ -149,6 +151,13 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             if (!mailbox.isAbandoned()) throw new IllegalStateException(persistenceId + " failed", failure);
         }
         if (mailbox.isAbandoned()) getContext().stop(getSelf());
+        else if (isEvicted && commands.isIdle()) leaveCache();
+    }
+
+    /** A stop refuses the commands that wait for a look-up. They would load the entity again, and never get further while it is evicted at once. */
+    private void leaveCache() {
+        isEvicted = false;
+        passivate();
     }
 
     // The code of the author
@@ -201,8 +210,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         hasSkippedReplay |= node.running().refusal(CodeSubject.of(persistenceId)) != null;
         if (hasSkippedReplay) {
             if (message instanceof RecoveryCompleted) live.onRead(true);
-        } else if (message instanceof EventRecord event) replay(() -> recovery.onEvent(event, lastSequenceNr()));
-        else if (message instanceof SnapshotOffer offer) replay(() -> onSnapshot(offer));
+        } else if (message instanceof EventRecord event) {
+            live.resident().onEvent(event.getPayload().size());
+            replay(() -> recovery.onEvent(event, lastSequenceNr()));
+        } else if (message instanceof SnapshotOffer offer) replay(() -> onSnapshot(offer));
         else if (message instanceof RecoveryCompleted) onRecovered();
     }
 
@@ -232,6 +243,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             if (lastSequenceNr() == 0) sequencer.presumeNew();
         }
         recovery.onCompleted();
+        measure();
         var nanos = live.onRead(recovery.isQuarantined());
         progress.onLoaded();
         if (recovery.isQuarantined()) {
@@ -243,10 +255,15 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (!pipeline.isDeleted()) save(snapshots.dueAfterRecovery(live.storedRevision()));
     }
 
+    private void measure() {
+        live.resident().measure(pipeline.state(), pipeline.outcomesBytes());
+    }
+
     /** Pekko stops the actor after this. */
     @Override
     public void onRecoveryFailure(Throwable cause, Option<Object> event) {
         if (mailbox.isAbandoned()) return;
+        node.onLoadFailed();
         recovery.onFailure(cause);
         if (!recovery.isQuarantined())
             getContext()
@@ -266,15 +283,26 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onMessage(Object message) {
         if (hasSkippedReplay && !isStopping && node.running().refusal(CodeSubject.of(persistenceId)) == null)
             passivate();
-        if (message instanceof TimedCommand delivered) commands.take(delivered, getSender(), refusal());
-        else if (message instanceof UnreadableCommand command) commands.reject(command, getSender());
+        if (message instanceof TimedCommand delivered) onCommand(delivered);
+        else if (message instanceof UnreadableCommand command) onUnreadable(command);
         else if (message instanceof HeadWatch watch) onWatch(watch);
         else if (message instanceof EntityCommands.Callback callback) onCallback(callback);
         else if (message instanceof EntityStop) onStop();
+        else if (message instanceof LiveEntity.Evict) isEvicted = true;
         else if (message instanceof SaveSnapshotSuccess) purge.onSnapshotEnded();
         else if (message instanceof SaveSnapshotFailure failure) onSnapshotFailure(failure);
         else if (message instanceof Quarantine.End || message instanceof LiveEntity.Drop) passivate();
         else if (!purge.receive(message)) unhandled(message);
+    }
+
+    private void onCommand(TimedCommand delivered) {
+        live.resident().onUsed(ScanQueries.isScan(delivered.command()));
+        commands.take(delivered, getSender(), refusal());
+    }
+
+    private void onUnreadable(UnreadableCommand command) {
+        live.resident().onUsed(true);
+        commands.reject(command, getSender());
     }
 
     /** Returns why the entity accepts no commands, or null if it does. */
@@ -302,6 +330,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         var event = stored instanceof OutgoingEvent outgoing ? outgoing.event() : (EventRecord) stored;
         progress.onAppended(live.storedRevision() + 1, event);
         save(snapshots.dueAfterEvent(live.storedRevision()));
+        if (live.resident().onEvent(event.getPayload().size())) measure();
         watchers.onStored(live.shownRevision(), hasEnded(), this::sendHead);
         if (!isOurs(type)) node.onStored(type, persistenceId, live.storedRevision(), event);
         stopIfSettled();
@@ -335,6 +364,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     // Requests that wait for the next event
 
     private void onWatch(HeadWatch watch) {
+        live.resident().onUsed(false);
         if (isStopping || watch.isDue(head(), hasEnded())) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
         if (!hasSkippedReplay) sequencer.checkHead();

@@ -41,6 +41,7 @@ final class EntityCommands implements Owner<PendingCommand> {
     private final LiveEntity live;
     private final CommandPipeline<?, ?> pipeline;
     private final Sequencer<PendingCommand> sequencer;
+    private int unanswered;
 
     EntityCommands(Host host, NodeEntities node, EntityName name, LiveEntity live, CommandPipeline<?, ?> pipeline) {
         this.host = host;
@@ -62,6 +63,7 @@ final class EntityCommands implements Owner<PendingCommand> {
         var command = delivered.command();
         var pending = new PendingCommand(from, delivered, entity(), System.nanoTime());
         live.onTaken(pending.times());
+        unanswered++;
         if (!command.id().equals(id) || !command.type().name().equals(type)) {
             log.error("{} was asked for {}/{}: routing is broken", entity(), command.type(), command.id());
             send(pending, new NotServing("the command reached another entity"));
@@ -73,6 +75,10 @@ final class EntityCommands implements Owner<PendingCommand> {
         } else {
             sequencer.submit(pending);
         }
+    }
+
+    boolean isIdle() {
+        return unanswered <= 0;
     }
 
     void reject(UnreadableCommand command, ActorRef from) {
@@ -182,6 +188,7 @@ final class EntityCommands implements Owner<PendingCommand> {
     }
 
     void send(PendingCommand pending, CommandOutcome outcome) {
+        unanswered--;
         var isFailure = outcome instanceof NotServing || outcome instanceof OutcomeUnknown;
         if (isFailure || node.ownsEntities(pending.command())) reply(pending, outcome);
         else node.ifOwner(pending.command(), outcome, confirmed -> reply(pending, confirmed));

@@ -1,6 +1,7 @@
 package dev.parvi.sharding;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +61,10 @@ final class EntityRecovery {
         try {
             step.run();
         } catch (CommandPipeline.Unreplayable | ClassCastException cause) {
+            MemoryErrors.note(cause);
             unreadable = cause;
         } catch (Error tooMuch) {
+            MemoryErrors.note(tooMuch);
             unreadable = new IllegalStateException(tooMuch.toString(), tooMuch);
         }
     }

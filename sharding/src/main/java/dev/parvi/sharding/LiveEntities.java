@@ -7,6 +7,7 @@ import dev.parvi.protobuf.LiveView;
 import dev.parvi.sharding.explain.CommandTimes;
 import dev.parvi.sharding.explain.Explainer;
 import dev.parvi.sharding.explain.RecentCommands;
+import dev.parvi.sharding.heap.EntityCache;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,8 @@ final class LiveEntities {
     private final ArrayDeque<Failed> failures = new ArrayDeque<>();
 
     /** Adds an entity that is being loaded. */
-    LiveEntity begin(String name, ActorRef actor) {
-        var entity = new LiveEntity(name, actor);
+    LiveEntity begin(String name, ActorRef actor, EntityCache.Resident resident) {
+        var entity = new LiveEntity(name, actor, resident);
         byName.put(name, entity);
         return entity;
     }

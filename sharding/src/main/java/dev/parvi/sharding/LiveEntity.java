@@ -9,6 +9,7 @@ import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.sharding.explain.CommandTimes;
 import dev.parvi.sharding.explain.LastCommands;
+import dev.parvi.sharding.heap.EntityCache;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LiveEntity {
     private final String name;
     private final ActorRef actor;
+    private final EntityCache.Resident resident;
     private final long startedNanos = System.nanoTime();
     private final LastCommands commands = new LastCommands();
     private volatile Phase phase = Phase.RECOVERING;
@@ -36,7 +38,8 @@ final class LiveEntity {
     private int outcomes;
     private long oldestOutcomeMillis;
 
-    LiveEntity(String name, ActorRef actor) {
+    LiveEntity(String name, ActorRef actor, EntityCache.Resident resident) {
+        this.resident = resident;
         this.name = name;
         this.actor = actor;
     }
@@ -54,6 +57,10 @@ final class LiveEntity {
     /** Returns the revision of the last stored event as clients see it. */
     long shownRevision() {
         return ShownRevision.of(revision, generation).value();
+    }
+
+    EntityCache.Resident resident() {
+        return resident;
     }
 
     ActorRef actor() {
@@ -155,6 +162,11 @@ final class LiveEntity {
     /** Wakes an entity that is dropped. */
     enum Drop implements NoSerializationVerificationNeeded {
         DROP
+    }
+
+    /** Asks an entity to leave the memory as soon as it has answered its commands. */
+    enum Evict implements NoSerializationVerificationNeeded {
+        EVICT
     }
 
     /** Records that the entity accepts no more commands. */

@@ -1,5 +1,6 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.lists.ScanQueries;
 import dev.parvi.core.membership.CodeSubject;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline.Version;
@@ -43,6 +44,7 @@ final class LocalQueries {
                 new PendingCommand(ActorRef.noSender(), new TimedCommand(query, nowNanos), entity.name(), nowNanos);
         var version = entity.beginQuery(pending.times());
         if (version == null) return null;
+        entity.resident().onUsed(ScanQueries.isScan(query));
         var attempt = Attempt.begin(attempts, query, endNanos);
         threads.execute(() -> {
             var outcome = answer(pending, version, entity);

@@ -1,6 +1,7 @@
 package dev.parvi.sharding;
 
 import dev.parvi.core.membership.Ownership;
+import dev.parvi.core.membership.WorkCheck;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
@@ -11,6 +12,8 @@ import dev.parvi.metrics.EntityMetrics;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ProcessState;
+import dev.parvi.sharding.heap.EntityCache;
+import dev.parvi.sharding.heap.HeapUse;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,12 +45,14 @@ final class NodeEntities implements ProcessOwner {
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
+    private final EntityCache cache = new EntityCache();
     private final ProcessStarts starts = new ProcessStarts(live);
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
     private final RunningCode running;
     private final ConcurrentHashMap<String, Set<String>> shards = new ConcurrentHashMap<>();
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
+    private final LongAdder unloaded = new LongAdder();
     private volatile ShardedEntities.EventListener onStored = (type, entity, revision, event) -> {};
 
     NodeEntities(
@@ -65,7 +70,7 @@ final class NodeEntities implements ProcessOwner {
         this.ownership = ownership;
         this.generation = generation;
         this.isListed = isListed;
-        this.running = new RunningCode(this::metrics, settings.slowAfter(), ownership);
+        this.running = new RunningCode(this::metrics, settings.slowAfter(), ownership, new HeapUse(cache::loadedBytes));
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
 
@@ -125,6 +130,10 @@ final class NodeEntities implements ProcessOwner {
         return live;
     }
 
+    EntityCache cache() {
+        return cache;
+    }
+
     ProcessStarts starts() {
         return starts;
     }
@@ -153,7 +162,10 @@ final class NodeEntities implements ProcessOwner {
 
     LiveEntity onStarted(String type, String entity, ActorRef actor) {
         metrics(type).onStarted();
-        var started = live.begin(entity, actor);
+        var started = live.begin(
+                entity,
+                actor,
+                cache.begin(type, entity, () -> actor.tell(LiveEntity.Evict.EVICT, ActorRef.noSender())));
         started.onThroughShard(ageClock(System.nanoTime()));
         return started;
     }
@@ -161,11 +173,20 @@ final class NodeEntities implements ProcessOwner {
     void onStopped(String type, EntityMetrics.End end, LiveEntity entity) {
         metrics(type).onStopped(end);
         live.end(entity);
+        entity.resident().onStopped();
     }
 
     void onRecovered(String type, long nanos) {
         recovered.increment();
         metrics(type).onRecovered(nanos);
+    }
+
+    void onLoadFailed() {
+        unloaded.increment();
+    }
+
+    WorkCheck.Totals loads() {
+        return new WorkCheck.Totals(recovered.sum(), unloaded.sum(), cache.loading());
     }
 
     void runTurns(ShardedEntities.Turns runner) {

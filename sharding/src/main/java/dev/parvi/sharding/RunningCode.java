@@ -4,6 +4,7 @@ import dev.parvi.core.membership.CodeSubject;
 import dev.parvi.core.membership.Ownership;
 import dev.parvi.metrics.EntityMetrics;
 import dev.parvi.protobuf.Suspect.Cause;
+import dev.parvi.sharding.heap.HeapUse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,12 +24,13 @@ public final class RunningCode {
 
     private final Set<Call> running = ConcurrentHashMap.newKeySet();
     private final Set<PendingCommand> reported = new HashSet<>();
-    private final HeapUse heap = new HeapUse();
+    private final HeapUse heap;
     private final Function<String, EntityMetrics> metrics;
     private final Duration slowAfter;
     private final Ownership ownership;
 
-    RunningCode(Function<String, EntityMetrics> metrics, Duration slowAfter, Ownership ownership) {
+    RunningCode(Function<String, EntityMetrics> metrics, Duration slowAfter, Ownership ownership, HeapUse heap) {
+        this.heap = heap;
         this.metrics = metrics;
         this.slowAfter = slowAfter;
         this.ownership = ownership;

@@ -2,6 +2,7 @@ package dev.parvi.sharding;
 
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.membership.Ownership;
+import dev.parvi.core.membership.WorkCheck;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.time.Moment;
 import dev.parvi.entity.CommandOutcome;
@@ -11,6 +12,8 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.process.ProcessEntity;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Failure;
@@ -105,6 +108,12 @@ public final class ShardedEntities implements EntityClient {
                         BackgroundTask.guarded(
                                 "slow-code-watch", () -> node.running().report(System.nanoTime())),
                         system.dispatcher());
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        REPORT_EVERY,
+                        REPORT_EVERY,
+                        BackgroundTask.guarded("entity-cache", node.cache()::advance),
+                        system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
         ClockExchange.start(system);
         var started = new ShardedEntities(system, node, regions, attempts);
@@ -154,6 +163,16 @@ public final class ShardedEntities implements EntityClient {
     /** Returns the stored state of an entity in the memory of this node, whether the node still owns it or not. */
     public Optional<CommandPipeline.Version<?, ?>> inMemory(EntityCommand query) {
         return Optional.ofNullable(node.live().find(query.entity())).map(LiveEntity::stored);
+    }
+
+    /** Completes when the heap has room to load an entity. Other persistent actors, and the entities of readiness checks, need not wait. */
+    public CompletableFuture<Void> admitLoad(String entity) {
+        var loading = EntityName.isProbe(entity) ? null : node.live().find(entity);
+        return loading == null ? Futures.done() : loading.resident().admitLoad();
+    }
+
+    public WorkCheck.Totals loads() {
+        return node.loads();
     }
 
     /** Drops all entities from the memory of this node, because the store may lack their events. Their next commands load them again. */

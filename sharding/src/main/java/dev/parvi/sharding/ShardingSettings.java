@@ -2,6 +2,7 @@ package dev.parvi.sharding;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.parvi.core.store.HeapSettings;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public record ShardingSettings(
                 config.getInt("shards"),
                 config.getDuration("attempt-timeout"),
                 config.getDuration("passivate-after"),
-                config.getInt("live-entities-max"),
+                HeapSettings.liveEntitiesMax(root),
                 config.getInt("snapshot-every"),
                 config.getDuration("quarantine-retry"),
                 config.getDuration("slow-after"),

@@ -12,6 +12,7 @@ import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.sharding.explain.CommandTimes;
+import dev.parvi.sharding.heap.EntityCache;
 import java.util.Objects;
 import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class LiveEntitiesTest {
 
     @Test
     void an_entity_is_recovering_until_its_state_is_read() {
-        var entity = live.begin("account/a", ActorRef.noSender());
+        var entity = begin("account/a");
         assertThat(view("account/a").getPhase()).isEqualTo(Phase.RECOVERING);
         entity.onRestored(100);
         entity.onRead(false);
@@ -39,7 +40,7 @@ class LiveEntitiesTest {
 
     @Test
     void a_live_entity_is_called_directly_except_once_in_each_interval() {
-        var entity = live.begin("account/a", ActorRef.noSender());
+        var entity = begin("account/a");
         var start = System.nanoTime();
         assertThat(live.direct("account/a", start, 1_000_000_000)).isNull();
         entity.onRead(false);
@@ -58,7 +59,7 @@ class LiveEntitiesTest {
 
     @Test
     void no_query_is_answered_from_a_state_with_unstored_events() {
-        var entity = live.begin("account/a", ActorRef.noSender());
+        var entity = begin("account/a");
         var times = new CommandTimes("account/a", "Get", "", 0, 0);
         assertThat(entity.beginQuery(times)).isNull();
         var decided = ledger(3, 300);
@@ -74,7 +75,7 @@ class LiveEntitiesTest {
 
     @Test
     void the_last_eight_commands_are_shown_latest_first() {
-        var entity = live.begin("account/a", ActorRef.noSender());
+        var entity = begin("account/a");
         for (var n = 0; n < 10; n++) {
             var times = new CommandTimes("account/a", "Deposit" + n, "", 0, 0);
             entity.onTaken(times);
@@ -90,12 +91,12 @@ class LiveEntitiesTest {
 
     @Test
     void a_stopped_entity_is_removed_and_its_successor_stays() {
-        var old = live.begin("account/a", ActorRef.noSender());
+        var old = begin("account/a");
         live.end(old);
         assertThat(live.view("account/a", Clocks.SYSTEM.now())).isNull();
 
-        var late = live.begin("account/b", ActorRef.noSender());
-        live.begin("account/b", ActorRef.noSender());
+        var late = begin("account/b");
+        begin("account/b");
         live.end(late);
 
         assertThat(live.view("account/b", Clocks.SYSTEM.now())).isNotNull();
@@ -104,7 +105,7 @@ class LiveEntitiesTest {
 
     @Test
     void the_share_of_an_entity_is_relative_to_all_commands_of_its_node() {
-        live.begin("account/a", ActorRef.noSender());
+        begin("account/a");
         live.onAnswered(answered("account/a"));
         for (var n = 0; n < 3; n++) live.onAnswered(answered("account/other"));
 
@@ -135,5 +136,9 @@ class LiveEntitiesTest {
     private static Version<?, ?> ledger(long revision, long total) {
         var state = LedgerState.newBuilder().setTotal(total).build();
         return new Version<>(new Ledger(), "a", revision, state, false);
+    }
+
+    private LiveEntity begin(String name) {
+        return live.begin(name, ActorRef.noSender(), new EntityCache().begin("account", name, () -> {}));
     }
 }

@@ -18,7 +18,7 @@ class ShardingSettingsTest {
                         128,
                         Duration.ofSeconds(2),
                         Duration.ofMinutes(5),
-                        100_000,
+                        (int) (Runtime.getRuntime().maxMemory() / 4_096),
                         100,
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),

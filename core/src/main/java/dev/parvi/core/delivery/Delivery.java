@@ -3,6 +3,7 @@ package dev.parvi.core.delivery;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.MemoryErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +35,7 @@ public final class Delivery {
             try {
                 context.deliver();
             } catch (Exception | Error thrown) {
+                MemoryErrors.note(thrown);
                 context.fail(thrown);
             }
             hasReturned = true;

@@ -14,6 +14,7 @@ import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
@@ -209,6 +210,7 @@ class JournalEffects implements TurnEffects {
         try {
             outcome.complete(code.call());
         } catch (Exception | Error failure) {
+            MemoryErrors.note(failure);
             outcome.completeExceptionally(failure);
         }
     }

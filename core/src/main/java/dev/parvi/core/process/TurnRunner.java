@@ -12,6 +12,7 @@ import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
@@ -146,6 +147,7 @@ public final class TurnRunner {
             part.run();
             return null;
         } catch (Throwable thrown) {
+            MemoryErrors.note(thrown);
             return Failures.cause(thrown);
         }
     }

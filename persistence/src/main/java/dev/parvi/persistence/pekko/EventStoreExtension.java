@@ -9,6 +9,7 @@ import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -42,6 +43,7 @@ public final class EventStoreExtension implements Extension {
     private volatile EntitySnapshots snapshots;
     private volatile Ownership ownership = Ownership.ALWAYS;
     private volatile Predicate<String> presumedNew = entity -> false;
+    private volatile Function<String, CompletableFuture<Void>> loads = entity -> Futures.done();
 
     private EventStoreExtension(ExtendedActorSystem system) {
         settings = PersistenceSettings.from(system.settings().config());
@@ -79,6 +81,15 @@ public final class EventStoreExtension implements Extension {
     /** Lets the journal report these entities as empty, without a read. Call it before the entities start. Not for applications. */
     public void presumeNew(Predicate<String> entities) {
         presumedNew = entities;
+    }
+
+    /** Lets the load of an entity wait for its future. Not for applications. */
+    public void admitLoads(Function<String, CompletableFuture<Void>> admission) {
+        loads = admission;
+    }
+
+    CompletableFuture<Void> admitLoad(String entity) {
+        return loads.apply(entity);
     }
 
     boolean isPresumedNew(String entity) {

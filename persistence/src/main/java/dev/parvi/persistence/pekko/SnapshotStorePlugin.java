@@ -35,10 +35,13 @@ final class SnapshotStorePlugin extends SnapshotStore {
         this.bytesMax = extension.settings().queueBytesMax();
     }
 
+    /** This is the first step of each load. */
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String entity, SnapshotSelectionCriteria criteria) {
-        return ScalaFutures.of(
-                extension.snapshots().load(entity, toRange(criteria)).thenApply(found -> found.map(codec::decode)));
+        return ScalaFutures.of(extension
+                .admitLoad(entity)
+                .thenCompose(admitted -> extension.snapshots().load(entity, toRange(criteria)))
+                .thenApply(found -> found.map(codec::decode)));
     }
 
     @Override

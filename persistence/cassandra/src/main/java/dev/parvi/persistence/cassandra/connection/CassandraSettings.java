@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra.connection;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.parvi.core.store.HeapSettings;
 import dev.parvi.persistence.SettingsSection;
 import dev.parvi.protobuf.text.SavedText;
 import java.io.File;
@@ -40,11 +41,8 @@ public record CassandraSettings(
         int liveEntitiesMax,
         Growth indexGrowth) {
     private static final SettingsSection KEYS = new SettingsSection("parvi.persistence.cassandra");
-    private static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
+    private static final String LIVE_ENTITIES = HeapSettings.LIVE_ENTITIES;
     private static final String TEST_GROWTH = "parvi-test.index-growth";
-
-    /** For programs without the sharding module. */
-    private static final int LIVE_ENTITIES_USUAL = 100_000;
 
     public CassandraSettings {
         KEYS.require(
@@ -101,7 +99,7 @@ public record CassandraSettings(
 
     private static int liveEntitiesMax(Config config) {
         try {
-            var max = config.hasPath(LIVE_ENTITIES) ? config.getInt(LIVE_ENTITIES) : LIVE_ENTITIES_USUAL;
+            var max = HeapSettings.liveEntitiesMax(config);
             if (max < 1) throw new IllegalArgumentException(LIVE_ENTITIES + " must be at least 1");
             return max;
         } catch (ConfigException wrong) {

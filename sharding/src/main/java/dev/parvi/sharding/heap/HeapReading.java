@@ -1,0 +1,73 @@
+package dev.parvi.sharding.heap;
+
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.GcInfo;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The use of the heap after a collection.
+ *
+ * @param collections their number so far
+ * @param isPressing whether the bytes must be taken for live objects. After most collections, they include the garbage of the old generation
+ */
+record HeapReading(long collections, long bytes, boolean isPressing) {
+    private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .toList();
+
+    /** The room for long-lived objects. With each collector, only their pools support a threshold. */
+    static final long CAPACITY = Math.min(
+            Runtime.getRuntime().maxMemory(),
+            POOLS.stream()
+                    .filter(MemoryPoolMXBean::isUsageThresholdSupported)
+                    .mapToLong(pool -> pool.getUsage().getMax())
+                    .filter(max -> max > 0)
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE));
+
+    /** The pauses of ZGC and Shenandoah report no sizes. */
+    private static final List<GarbageCollectorMXBean> COLLECTORS =
+            ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+                    .filter(collector -> !collector.getName().endsWith("Pauses"))
+                    .toList();
+
+    private static final Set<String> OF_WHOLE_HEAP =
+            Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep", "ZGC Major Cycles", "Shenandoah Cycles");
+
+    /** G1 removes old garbage before the heap is so full, unless there is none. */
+    private static final long NEARLY_FULL_BYTES = Runtime.getRuntime().maxMemory() / 100 * 85;
+
+    private static volatile HeapReading last = new HeapReading(
+            0, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), false);
+
+    /** Returns the reading of the latest collection. Before the first, it has the use at the start. */
+    static HeapReading latest() {
+        var collections = 0L;
+        for (var collector : COLLECTORS) collections += collector.getCollectionCount();
+        var known = last;
+        if (collections == known.collections) return known;
+        var endMillis = -1L;
+        for (var collector : COLLECTORS) {
+            var info = collector.getLastGcInfo();
+            if (info == null || info.getEndTime() < endMillis) continue;
+            endMillis = info.getEndTime();
+            var bytes = bytesAfter(info);
+            known = new HeapReading(
+                    collections, bytes, OF_WHOLE_HEAP.contains(collector.getName()) || bytes >= NEARLY_FULL_BYTES);
+        }
+        last = known;
+        return known;
+    }
+
+    private static long bytesAfter(GcInfo collection) {
+        var usage = collection.getMemoryUsageAfterGc();
+        return POOLS.stream()
+                .filter(pool -> usage.containsKey(pool.getName()))
+                .mapToLong(pool -> usage.get(pool.getName()).getUsed())
+                .sum();
+    }
+}
