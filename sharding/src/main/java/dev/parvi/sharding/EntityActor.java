@@ -25,6 +25,7 @@ import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.threads.NodeThreads;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -60,6 +61,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
 
+    private static final Duration EVICTED_WATCH_PAUSE = Duration.ofSeconds(2);
+
     private final NodeEntities node;
     private final String type;
     private final String id;
@@ -80,6 +83,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private End end = End.FAILED;
     private boolean isStopping;
     private boolean isEvicted;
+    private boolean hasLeftCache;
     /** Whether the recovery has left out events, because the code was quarantined. */
     private boolean hasSkippedReplay;
 
@@ -133,7 +137,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         commands.abandonDecided();
         purge.abandon();
         commands.refuseUndecided();
-        watchers.abandon(this::sendHead);
+        watchers.abandon(isEvicted ? this::sendHeadLater : this::sendHead);
     }
 
     /**
@@ -151,12 +155,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             if (!mailbox.isAbandoned()) throw new IllegalStateException(persistenceId + " failed", failure);
         }
         if (mailbox.isAbandoned()) getContext().stop(getSelf());
-        else if (isEvicted && commands.isIdle()) leaveCache();
+        else if (isEvicted && !hasLeftCache && commands.isIdle()) leaveCache();
     }
 
     /** A stop refuses the commands that wait for a look-up. They would load the entity again, and never get further while it is evicted at once. */
     private void leaveCache() {
-        isEvicted = false;
+        hasLeftCache = true;
         passivate();
     }
 
@@ -372,6 +376,14 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void sendHead(ActorRef to) {
         to.tell(new HeadWatch.Reply(type, id, head()), getSelf());
+    }
+
+    /** A watcher asks again at once, which loads the entity. Streams that do not fit into the heap would do nothing else. */
+    private void sendHeadLater(ActorRef to) {
+        var system = getContext().getSystem();
+        system.scheduler()
+                .scheduleOnce(
+                        EVICTED_WATCH_PAUSE, to, new HeadWatch.Reply(type, id, head()), system.dispatcher(), getSelf());
     }
 
     /** A stream begins at this revision, so an entity that is only presumed to be new must not report revision 0. */

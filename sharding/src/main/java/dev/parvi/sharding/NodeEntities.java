@@ -70,7 +70,7 @@ final class NodeEntities implements ProcessOwner {
         this.ownership = ownership;
         this.generation = generation;
         this.isListed = isListed;
-        this.running = new RunningCode(this::metrics, settings.slowAfter(), ownership, new HeapUse(cache::loadedBytes));
+        this.running = new RunningCode(this::metrics, settings.slowAfter(), ownership, new HeapUse(cache));
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
 

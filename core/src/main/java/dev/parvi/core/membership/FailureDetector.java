@@ -105,10 +105,17 @@ public final class FailureDetector {
         if (report.getHasStarted()) started.add(report.getObserver());
         var peer = peers.get(report.getObserver());
         if (peer == null) return;
-        peer.report = report;
+        peer.report = report.getPeers().getLacksStore() ? asStuck(report) : report;
         peer.reportedAt = now;
         peer.link.onReport(running(now));
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
+    }
+
+    /** A node of release 7 reports only whether it lacks the store. */
+    private static DelayReport asStuck(DelayReport report) {
+        return report.toBuilder()
+                .setPeers(report.getPeers().toBuilder().setIsStuck(true))
+                .build();
     }
 
     /** Returns the argument for {@link WorkCheck#advance}. */
@@ -221,7 +228,10 @@ public final class FailureDetector {
 
     public synchronized DelayReport report(long now) {
         var running = running(now);
-        var observed = PeerReport.newBuilder().setObserver(self).setIsStuck(work.isStuck());
+        var observed = PeerReport.newBuilder()
+                .setObserver(self)
+                .setIsStuck(work.isStuck())
+                .setLacksStore(store.isLacking());
         if (work.isStuck()) observed.setObstacle(work.obstacle());
         var own = Math.max(pauses.usedPercent(), store.trouble(running));
         if (own > 0) observed.putTrouble(self, own);

@@ -16,7 +16,7 @@ final class OwnWork {
 
     private final FailureTimes settings;
     private final StoreLink store;
-    private WorkState state = new WorkState(0, Cause.SLOW_STORE, false, false, 0);
+    private WorkState state = new WorkState(0, Cause.SLOW_STORE, false, false, false, 0);
     private long recoveredAt = Long.MIN_VALUE;
 
     OwnWork(FailureTimes settings, StoreLink store) {
@@ -61,7 +61,9 @@ final class OwnWork {
         if (stuck.getLagMillis() > 0 && stuck.getLagMillis() < SLOWER_BY * state.lagMillis()) return false;
         return switch (stuck.getPeers().getObstacle()) {
             case BLOCKED_LOG -> !state.isLogStalled();
-            case SLOW_STORE, BLOCKED_THREADS -> !isNew && !isBusier(stuck);
+            // A ring may have lost only some ranges, which the check of this node has happened to miss.
+            case FAILING_STORE -> !state.hasFailedLately();
+            case SLOW_STORE, BLOCKED_THREADS -> !isNew && !isBusier(stuck) && !state.hasFailedLately();
             default -> true;
         };
     }

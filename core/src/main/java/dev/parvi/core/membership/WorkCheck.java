@@ -8,6 +8,7 @@ import dev.parvi.protobuf.StoreMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkCheck {
     private static final int ROUNDS_BETWEEN = 4;
-    /** Nodes share this number of logs, so that the logs of lost nodes do not add up. */
+    /** Nodes share these logs, so that those of lost nodes do not add up. Each write goes to the next, so that no node depends on one range of a ring. */
     private static final int LOGS = 64;
+
+    private static final int ERASED_EVERY = 16;
+    private static final int FAILURE_ROUNDS = 20;
 
     private final Worksite node;
     private final Logs logs;
     private final StoreMember self;
+    private final AtomicLong writes = new AtomicLong();
     private @Nullable Trial trial;
     private Totals totals = new Totals(0, 0, 0);
     private volatile long rounds;
@@ -37,6 +42,7 @@ public final class WorkCheck {
     private boolean hasWritten;
     private boolean isInDoubt;
     private long perSecond;
+    private long failedUntil;
 
     /** What the work of a node needs besides the store. Thread-safe. */
     public interface Worksite {
@@ -79,6 +85,7 @@ public final class WorkCheck {
                 Math.max(waited, lastRounds) * FailureDetector.ROUND_MILLIS,
                 trial != null && isCurrent ? trial.obstacle : lastObstacle,
                 hasWritten,
+                rounds < failedUntil,
                 node.isLogStalled(),
                 perSecond);
     }
@@ -88,6 +95,7 @@ public final class WorkCheck {
         var before = totals;
         totals = node.totals();
         perSecond = totals.completed - before.completed;
+        if (totals.failed > before.failed) failedUntil = rounds + FAILURE_ROUNDS;
         isInDoubt |= totals.failed > before.failed || Math.min(before.pending, totals.pending) > perSecond;
     }
 
@@ -106,39 +114,43 @@ public final class WorkCheck {
     private void end(Trial ended) {
         trial = null;
         hasFailed = ended.result.isCompletedExceptionally();
-        hasWritten = !hasFailed && ended.writes;
+        hasWritten = !hasFailed && ended.usesStore;
         lastRounds = hasFailed ? 0 : rounds - ended.begunAt;
         lastObstacle = hasFailed && ended.obstacle == Cause.SLOW_STORE ? Cause.FAILING_STORE : ended.longest();
     }
 
     /** One run of the work. */
     private final class Trial {
-        private final boolean writes;
+        private final boolean usesStore;
         private final long begunAt = rounds;
         private final CompletableFuture<Void> result;
         private volatile Cause obstacle = Cause.BLOCKED_THREADS;
         private volatile long threadAt;
 
-        Trial(boolean writes) {
-            this.writes = writes;
+        Trial(boolean usesStore) {
+            this.usesStore = usesStore;
             this.result = CompletableFuture.runAsync(this::requireRoomInLog, node.threads())
-                    .thenCompose(hasRoom -> writes ? write() : Futures.done());
+                    .thenCompose(hasRoom -> usesStore ? write() : Futures.done());
         }
 
         private void requireRoomInLog() {
             threadAt = rounds;
             obstacle = Cause.BLOCKED_LOG;
-            if (!node.hasRoomInLog()) throw new IllegalStateException("the audit log has no room");
+            // A log that is only slower than the requests paces them.
+            if (!node.hasRoomInLog() && node.isLogStalled())
+                throw new IllegalStateException("the audit log has no room");
             obstacle = Cause.SLOW_STORE;
         }
 
         /** An append that another node has overtaken counts too: the store has answered it. */
         private CompletableFuture<Void> write() {
-            var log = DataKind.WORK_CHECKS.logOf(Integer.toString(Math.floorMod(self.getId(), LOGS)));
+            var log = DataKind.WORK_CHECKS.logOf(
+                    Integer.toString(Math.floorMod(self.getId() + writes.getAndIncrement(), LOGS)));
             return logs.head(log)
                     .thenCompose(head -> logs.append(
                                     log, head, List.of(Logs.event(self).build()))
-                            .thenCompose(isStored -> head == 0 ? Futures.done() : logs.erase(log, head)));
+                            .thenCompose(isStored ->
+                                    head % ERASED_EVERY == ERASED_EVERY - 1 ? logs.erase(log, head) : Futures.done()));
         }
 
         Cause longest() {

@@ -8,7 +8,14 @@ import dev.parvi.protobuf.Eviction.Cause;
  * @param lagMillis how long its work takes, or for how long it has not succeeded
  * @param obstacle what that time is spent on
  * @param hasWritten whether its last check has written to the store
+ * @param hasFailedLately whether any of its appends or loads has failed in the last seconds
  * @param isLogStalled whether lines of its log wait, although there may be room for more
  * @param perSecond the appends and loads that the node completes
  */
-public record WorkState(long lagMillis, Cause obstacle, boolean hasWritten, boolean isLogStalled, long perSecond) {}
+public record WorkState(
+        long lagMillis,
+        Cause obstacle,
+        boolean hasWritten,
+        boolean hasFailedLately,
+        boolean isLogStalled,
+        long perSecond) {}

@@ -25,7 +25,7 @@ final class FailureDetectorTest {
     private PortAnswer port = PortAnswer.ACCEPTED;
     private List<Long> lateForWitness = List.of();
     private boolean hasUnreachable;
-    private WorkState work = new WorkState(0, Cause.SLOW_STORE, true, false, 0);
+    private WorkState work = new WorkState(0, Cause.SLOW_STORE, true, false, false, 0);
     private long storeSilence;
     private long now;
 
@@ -149,11 +149,20 @@ final class FailureDetectorTest {
     @Test
     void the_time_of_a_stuck_node_counts_only_after_this_node_has_written() {
         withoutStore.add(OBSERVED);
-        work = new WorkState(0, Cause.SLOW_STORE, false, false, 0);
+        work = new WorkState(0, Cause.SLOW_STORE, false, false, false, 0);
         run(20_000);
 
         assertThat(detector.comparison(now)).isEqualTo(FailureDetector.Comparison.NEEDED);
         assertThat(report().getStuckList()).isEmpty();
+    }
+
+    @Test
+    void nodes_of_release_7_learn_only_of_a_lost_store_because_they_do_not_compare() {
+        work = new WorkState(5_000, Cause.SLOW_STORE, true, false, false, 0);
+        run(250);
+
+        assertThat(report().getIsStuck()).isTrue();
+        assertThat(report().getLacksStore()).isFalse();
     }
 
     @Test
@@ -227,7 +236,7 @@ final class FailureDetectorTest {
                 .setObserver(node)
                 .setHasStarted(true)
                 .addAllLate(lateForWitness)
-                .setPeers(JudgementTest.from(node).setIsStuck(withoutStore.contains(node)))
+                .setPeers(JudgementTest.from(node).setLacksStore(withoutStore.contains(node)))
                 .build();
     }
 

@@ -24,7 +24,7 @@ public final class Admission {
         /** A page of events or entities, or totals. One can cost as much as a thousand commands, so they have places of their own. */
         PAGE(1),
         /** A page of entities, each of which gets a query. */
-        PAGE_WITH_QUERIES(8);
+        PAGE_WITH_QUERIES(4);
 
         final int places;
 

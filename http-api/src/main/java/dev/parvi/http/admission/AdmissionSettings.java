@@ -30,7 +30,10 @@ public record AdmissionSettings(
         double principalRateMax,
         int ratesMax,
         Proxies proxies) {
-    private static final int PAGES_MIN = 64;
+    private static final int PAGES_MIN = 16;
+    /** A page has up to 4 MiB, and is in memory in several forms. */
+    private static final long HEAP_BYTES_PER_PAGE = 16 << 20;
+
     private static final int PAGES_PER_PROCESSOR = 16;
     private static final int PAGES_WAIT_FACTOR = 10;
 
@@ -71,9 +74,10 @@ public record AdmissionSettings(
 
     /** Returns the limits of pages. They take longer than commands, so they may also wait longer. */
     AdmissionSettings ofPages() {
-        var places = Math.min(
-                requestsMax,
-                Math.max(PAGES_MIN, PAGES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors()));
+        var machine = Runtime.getRuntime();
+        var possible = Math.min(
+                machine.maxMemory() / HEAP_BYTES_PER_PAGE, (long) PAGES_PER_PROCESSOR * machine.availableProcessors());
+        var places = (int) Math.min(requestsMax, Math.max(PAGES_MIN, possible));
         return new AdmissionSettings(
                 places,
                 places,

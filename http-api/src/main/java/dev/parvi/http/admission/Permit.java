@@ -1,6 +1,8 @@
 package dev.parvi.http.admission;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** The permit of a running request. It must be released with {@link #end}. */
 public final class Permit {
@@ -12,6 +14,8 @@ public final class Permit {
     private final Admission.Work work;
     private final long startedNanos;
     private final AtomicInteger phase = new AtomicInteger(WORKS);
+
+    private volatile @Nullable CompletableFuture<?> lasting;
 
     Permit(RequestLimiter limiter, Admission.Work work, long startedNanos) {
         this.limiter = limiter;
@@ -27,8 +31,21 @@ public final class Permit {
         if (phase.compareAndSet(WORKS, WAITS)) limiter.leaveWork(work);
     }
 
+    /** Keeps the slot until this work has ended, even if the request is answered earlier. */
+    public void keepFor(CompletableFuture<?> begun) {
+        lasting = begun;
+    }
+
     /** Ends the request. Repeated calls have no effect. */
     public void end() {
+        var begun = lasting;
+        if (begun == null) release();
+        else {
+            var unused = begun.whenComplete((result, failure) -> release());
+        }
+    }
+
+    private void release() {
         var before = phase.getAndSet(ENDED);
         if (before == WORKS) limiter.endWork(work, startedNanos);
         if (before == WAITS) limiter.end();

@@ -104,9 +104,14 @@ public final class Callers {
 
     private void audit(Routes.Destination destination, String outcome, PendingAnswer answer) {
         var caller = answer.caller().id();
-        if (answer.hasRun())
+        if (answer.hasRun() && !(destination.equals(Routes.LIVE) && isStranger(answer)))
             audit.write(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
         else audit.writeRefused(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
+    }
+
+    /** Anybody may open a stream of live values, whose paths are then checked one by one. */
+    private boolean isStranger(PendingAnswer answer) {
+        return settings.isClosed() && !answer.caller().isSignedIn();
     }
 
     private static Principal accept(
@@ -164,6 +169,11 @@ public final class Callers {
     public void auditRead(Routes.Destination destination, String outcome, PendingAnswer answer) {
         if (!audit.hasRoom(false)) throw Refusal.of(ProblemKind.NOT_SERVING, LOG_IS_FULL);
         audit.write(false, answer.caller().id(), destination.action(), destination.entity(), outcome);
+    }
+
+    /** Logs a read of several that was refused before it ran. */
+    public void auditRefusedRead(Routes.Destination destination, String outcome, PendingAnswer answer) {
+        audit.writeRefused(false, answer.caller().id(), destination.action(), destination.entity(), outcome);
     }
 
     /** Refuses a list whose conditions the rule does not permit. */

@@ -188,7 +188,7 @@ public final class EntityCalls {
             requireNoneMatchOnQuery();
             var permitted = sender(callers.guard(target.access(), target.id(), request, pending));
             var guarded = callers.mayStart(target, request, pending) ? permitted : new StartGuard(permitted);
-            var sender = target.route().method().isQuery() ? longReplies.around(guarded, pending.client()) : guarded;
+            var sender = longReplies.around(guarded, pending.client());
             if (settings.isClosed()) admissionFilter.requireRate(target);
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var command = command(request, deadlineNanos);

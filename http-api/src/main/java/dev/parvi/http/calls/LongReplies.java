@@ -3,17 +3,18 @@ package dev.parvi.http.calls;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.http.admission.ByteBudget;
 import dev.parvi.http.admission.Client;
 import java.util.concurrent.Executor;
 
 /**
  * Bounds the long replies that are on their way from entities to connections, which count a response only when it has arrived. A reply without room
- * is dropped, and its query is repeated after a pause. The replies of commands need no such bound, because the store's queue has paced them.
+ * is dropped as if it had been lost on its way, and the call is repeated with its key after a pause.
  */
 public final class LongReplies {
     private static final int SHORT_BYTES = 16 << 10;
-    private static final NotServing NO_ROOM = new NotServing("this node is sending too many long responses");
+    private static final String NO_ROOM = "this node is sending too many long responses";
 
     private final ByteBudget budget;
     private final Executor threads;
@@ -23,20 +24,23 @@ public final class LongReplies {
         this.threads = threads;
     }
 
-    /** Returns a sender of queries for one client. */
+    /** Returns a sender for one client. */
     EntityClient around(EntityClient entities, Client client) {
-        return query -> entities.ask(query).thenApply(outcome -> admitted(outcome, client));
+        return call -> entities.ask(call)
+                .thenApply(outcome -> hasRoom(outcome, client)
+                        ? outcome
+                        : call.method().isQuery() ? new NotServing(NO_ROOM) : new OutcomeUnknown(NO_ROOM));
     }
 
-    private CommandOutcome admitted(CommandOutcome outcome, Client client) {
+    private boolean hasRoom(CommandOutcome outcome, Client client) {
         var bytes = outcome instanceof CommandOutcome.Completed completed
                 ? completed.reply().getSerializedSize()
                 : 0;
-        if (bytes <= SHORT_BYTES) return outcome;
+        if (bytes <= SHORT_BYTES) return true;
         var part = budget.part();
-        if (client.isOutputFull() || !part.tryGrow(bytes)) return NO_ROOM;
+        if (client.isOutputFull() || !part.tryGrow(bytes)) return false;
         // This task builds the response and submits it to its connection. The third task from here follows that one.
         threads.execute(() -> threads.execute(() -> threads.execute(part::release)));
-        return outcome;
+        return true;
     }
 }

@@ -2,6 +2,8 @@ package dev.parvi.http.live;
 
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.http.exchange.HttpProblem;
+import dev.parvi.http.exchange.ProblemKind;
 import dev.parvi.http.json.JsonBytes;
 import dev.parvi.protobuf.LiveUpdate;
 import java.time.Duration;
@@ -22,6 +24,15 @@ public final class LiveValue {
     /** A value that may change without an event is read again after this time. */
     private static final Duration UNSTEADY_PAUSE = Duration.ofSeconds(2);
 
+    private static final Shown NO_ROOM = new Shown(
+            Shown.Kind.PROBLEM,
+            ProblemKind.NOT_SERVING.code(),
+            ByteString.fromArrayUnsafe(
+                    HttpProblem.of(ProblemKind.NOT_SERVING, "this node keeps too many long live values")
+                            .toJson()),
+            0,
+            false);
+
     private final Watches watches;
     private final Subject subject;
     private final Watch watch;
@@ -33,6 +44,7 @@ public final class LiveValue {
 
     private volatile @Nullable Shown last;
     private volatile boolean isSteady = true;
+    private @Nullable ByteString kept;
 
     /**
      * What is watched.
@@ -157,18 +169,37 @@ public final class LiveValue {
         if (!isClosed && keys.add(key)) watch.hold(key);
     }
 
-    private void onRead(Shown shown) {
+    private void onRead(Shown read) {
+        var shown = isChange(read) && !tryKeep(read.json) ? NO_ROOM : read;
         isSteady = shown.isSteady && shown.kind != Shown.Kind.DELAY;
+        if (isChange(shown)) last = shown;
+    }
+
+    private boolean isChange(Shown shown) {
         var before = last;
-        if (before == null
-                || shown.kind != Shown.Kind.DELAY && (shown.kind != before.kind || !shown.json.equals(before.json)))
-            last = shown;
+        return before == null
+                || shown.kind != Shown.Kind.DELAY && (shown.kind != before.kind || !shown.json.equals(before.json));
+    }
+
+    /** Without room, the shared reads are given up too, because they keep their results. */
+    private synchronized boolean tryKeep(ByteString json) {
+        if (kept != null) watches.kept.release(kept);
+        kept = !isClosed && watches.kept.tryKeep(json) ? json : null;
+        if (kept == null) release();
+        return kept != null;
+    }
+
+    private synchronized void release() {
+        if (kept != null) watches.kept.release(kept);
+        kept = null;
+        keys.forEach(watch::release);
+        keys.clear();
     }
 
     private void close() {
         synchronized (this) {
             isClosed = true;
-            keys.forEach(watch::release);
+            release();
         }
         change.complete(null);
         watches.leave(subject.type, subject.id, watch);

@@ -34,6 +34,7 @@ public final class Watches {
     private final ScanPace scans;
     private final Map<String, Watch> byName = new HashMap<>();
     private final AtomicInteger values = new AtomicInteger();
+    final KeptValues kept = new KeptValues(Runtime.getRuntime().maxMemory() / 16);
 
     public Watches(EntityHistory history, Executor executor) {
         this.history = history;

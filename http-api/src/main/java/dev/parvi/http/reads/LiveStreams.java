@@ -154,7 +154,8 @@ public final class LiveStreams {
                     && lookup.kind().isList()) subject = subject(path, request, lookup, head, answer);
             else throw notWatchable();
         } catch (Refusal refusal) {
-            audit.accept(refusal.problem().kind().code());
+            queries.callers()
+                    .auditRefusedRead(destination, refusal.problem().kind().code(), answer);
             throw refusal;
         }
         return new LiveValue.Subject(

@@ -108,11 +108,14 @@ public final class Lookups {
             Duration timeout,
             PendingAnswer answer,
             Supplier<CompletableFuture<HttpResponse>> read) {
-        return admissionFilter
-                .enter(work, answer, timeout)
-                .thenCompose(permit -> read.get()
-                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(Lookups::failed));
+        return admissionFilter.enter(work, answer, timeout).thenCompose(permit -> {
+            var begun = read.get();
+            // The store goes on with a page that has timed out.
+            if (work != Admission.Work.UNTIMED) permit.keepFor(begun);
+            return begun.copy()
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(Lookups::failed);
+        });
     }
 
     /** Ends all streams. Their clients reconnect to other nodes. */

@@ -19,6 +19,9 @@ import org.apache.pekko.util.ByteString;
 final class Follower {
     private static final int KEPT_MAX = 512;
     private static final long KEPT_BYTES_MAX = 1 << 20;
+    /** With the default limit of streams, they keep a sixteenth of the heap together. */
+    private static final long KEPT_BYTES_OF_STREAM = Runtime.getRuntime().maxMemory() / 16 / 2_000;
+
     private static final int READ_MAX = 256;
     /** The timeout of a request to the owner. A killed owner does not respond, so this is also the time until its successor is asked. */
     private static final Duration ASK = Duration.ofSeconds(2);
@@ -170,7 +173,8 @@ final class Follower {
                 latestBytes += frame.bytes.size();
                 head = frame.revision;
             }
-            while (latest.size() > KEPT_MAX || latestBytes > KEPT_BYTES_MAX && latest.size() > 1)
+            var bytesMax = Math.min(KEPT_BYTES_MAX, streams * KEPT_BYTES_OF_STREAM);
+            while (latest.size() > KEPT_MAX || latestBytes > bytesMax && latest.size() > 1)
                 latestBytes -= latest.removeFirst().bytes.size();
         }
         wake();

@@ -83,7 +83,7 @@ class AdmissionTest {
 
     @Test
     void lists_pay_for_their_queries_and_take_no_place_of_a_command() {
-        var admission = admission(32, 100);
+        var admission = admission(16, 100);
         for (var n = 0; n < 200; n++)
             admission.enter(Work.PAGE_WITH_QUERIES, () -> "one caller", LONG_WAIT, permits::add, why -> {});
         assertThat(permits).hasSize(4);

@@ -26,6 +26,7 @@ final class SickMachine {
     boolean canWrite = true;
     boolean isLogRead = true;
     boolean hasRoomInLog = true;
+    boolean hasFailingCommands;
     long storeDelayMillis;
     long threadDelayMillis;
     long commandsPerSecond = 100;
@@ -67,6 +68,7 @@ final class SickMachine {
         canWrite = true;
         isLogRead = true;
         hasRoomInLog = true;
+        hasFailingCommands = false;
         storeDelayMillis = 0;
         threadDelayMillis = 0;
         pausedUntil = 0;

@@ -158,6 +158,14 @@ final class StayingUpTest {
     }
 
     @Test
+    void a_store_that_has_lost_some_ranges_costs_no_node_whose_checks_hit_them() {
+        requireNoLoss(cluster -> {
+            cluster.machines.forEach(machine -> machine.hasFailingCommands = true);
+            cluster.machine(0).canWrite = false;
+        });
+    }
+
+    @Test
     void nodes_whose_work_is_similarly_slow_all_stay() {
         requireNoLoss(cluster -> {
             cluster.machines.forEach(machine -> machine.threadDelayMillis = 2_000);

@@ -44,6 +44,7 @@ final class WorkModel implements WorkCheck.Worksite {
     public WorkCheck.Totals totals() {
         if (!machine.hasStore || !machine.canWrite) failed += machine.commandsPerSecond;
         else if (machine.threadDelayMillis < Integer.MAX_VALUE) completed += machine.commandsPerSecond;
+        if (machine.hasFailingCommands) failed++;
         var isSlow = store.writeMillis + machine.storeDelayMillis >= SLOW_MILLIS;
         return new WorkCheck.Totals(completed, failed, isSlow ? 2 * machine.commandsPerSecond : 0);
     }

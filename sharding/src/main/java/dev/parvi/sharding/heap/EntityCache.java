@@ -85,15 +85,22 @@ public final class EntityCache {
         return loading.get();
     }
 
+    /** Returns the memory of the entities that are in the cache or leave it. */
+    long residentBytes() {
+        return inUseSize.weightedSize().orElseThrow()
+                + scannedSize.weightedSize().orElseThrow()
+                + gate.leavingBytes();
+    }
+
     /** Returns the memory of all entities that were loaded since the start. */
-    public long loadedBytes() {
+    long loadedBytes() {
         return loadedBytes.sum();
     }
 
     /** A new maximum makes Caffeine forget how it has divided its room, so small changes are ignored. */
     private synchronized void resize() {
         var used = inUseSize.weightedSize().orElseThrow();
-        var bytes = share.bytes(heap.get(), used + scannedSize.weightedSize().orElseThrow());
+        var bytes = share.bytes(heap.get(), residentBytes());
         var inUseMax = bytes - bytes / SCANNED_SHARE;
         if (Math.abs(inUseMax - inUseSize.getMaximum()) > bytes / 64) inUseSize.setMaximum(inUseMax);
         scannedSize.setMaximum(bytes - Math.min(used, inUseMax));

@@ -29,10 +29,10 @@ record HeapReading(long collections, long bytes, boolean isPressing) {
                     .findFirst()
                     .orElse(Long.MAX_VALUE));
 
-    /** The pauses of ZGC and Shenandoah report no sizes. */
+    /** The pauses of ZGC and Shenandoah report no sizes, and those of G1's marking collect nothing. */
     private static final List<GarbageCollectorMXBean> COLLECTORS =
             ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
-                    .filter(collector -> !collector.getName().endsWith("Pauses"))
+                    .filter(collector -> !collector.getName().matches(".* Pauses|G1 Concurrent GC"))
                     .toList();
 
     private static final Set<String> OF_WHOLE_HEAP =

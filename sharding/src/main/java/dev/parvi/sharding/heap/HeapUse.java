@@ -3,7 +3,6 @@ package dev.parvi.sharding.heap;
 import com.sun.management.ThreadMXBean;
 import dev.parvi.entity.util.MemoryErrors;
 import java.lang.management.ManagementFactory;
-import java.util.function.LongSupplier;
 
 /** Shows whether a thread is the reason why the heap fills. Thread-safe. */
 public final class HeapUse {
@@ -16,20 +15,24 @@ public final class HeapUse {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     private static final boolean IS_COUNTED = THREADS.isThreadAllocatedMemorySupported();
 
-    private final LongSupplier loadedBytes;
+    private final EntityCache entities;
     private HeapReading reading = HeapReading.latest();
-    /** The heap after the last collection, without all that entities have added to it. Only its changes have a meaning. */
+    /** The heap after the last collection, without the entities, and without the garbage that evicted ones may have left. Only changes have a meaning. */
     private volatile long level = reading.bytes();
+    /** Like {@link #level}, for readings without such garbage. Many loads would otherwise hide a slow leak. */
+    private volatile long liveLevel = reading.bytes();
 
-    /** @param loadedBytes see {@link EntityCache#loadedBytes} */
-    public HeapUse(LongSupplier loadedBytes) {
-        this.loadedBytes = loadedBytes;
+    public HeapUse(EntityCache entities) {
+        this.entities = entities;
     }
 
     /** One thread must call it several times a second, before {@link Share#isFillingHeap}. */
     public void sample() {
         var latest = HeapReading.latest();
-        if (latest.collections() != reading.collections()) level = latest.bytes() - loadedBytes.getAsLong();
+        if (latest.collections() != reading.collections()) {
+            level = latest.bytes() - entities.loadedBytes();
+            liveLevel = latest.bytes() - entities.residentBytes();
+        }
         reading = latest;
     }
 
@@ -48,6 +51,7 @@ public final class HeapUse {
         private final long thread = Thread.currentThread().threadId();
         private final long allocatedBefore = IS_COUNTED ? THREADS.getCurrentThreadAllocatedBytes() : 0;
         private long levelMin = level;
+        private long liveLevelMin = liveLevel;
         private long collections = -1;
         private long allocatedAtSample;
         /** What the thread had allocated before a collection that found no growth. It was garbage. */
@@ -58,8 +62,10 @@ public final class HeapUse {
         /** Only the thread that samples may call it. */
         public boolean isFillingHeap() {
             levelMin = Math.min(levelMin, level);
-            var growth = level - levelMin;
-            if (collections != reading.collections() && growth < SUSPICIOUS_BYTES / 2) garbage = allocatedAtSample;
+            liveLevelMin = Math.min(liveLevelMin, liveLevel);
+            var growth = reading.isPressing() ? liveLevel - liveLevelMin : level - levelMin;
+            if (collections != reading.collections() && liveLevel - liveLevelMin < SUSPICIOUS_BYTES / 2)
+                garbage = allocatedAtSample;
             collections = reading.collections();
             allocatedAtSample = allocatedBytes();
             var allocated = allocatedAtSample - garbage;

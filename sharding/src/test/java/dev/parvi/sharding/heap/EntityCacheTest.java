@@ -94,22 +94,37 @@ final class EntityCacheTest {
     }
 
     @Test
-    void loads_wait_for_those_that_load_or_leave_but_not_for_ever() {
+    void loads_wait_for_other_loads_but_not_for_ever() {
         var nanos = new AtomicLong();
         var gate = new LoadGate(100, nanos::get);
-        gate.onLoaded("account", 40);
-        gate.onLeaving("a", 50);
+        gate.onLoaded("account", 60);
+        for (var n = 0; n < 100; n++) gate.onLoaded("account", 1);
 
-        assertThat(gate.enter("b", "account")).isDone();
+        assertThat(gate.enter("a", "account")).isDone();
+        var second = gate.enter("b", "account");
         var third = gate.enter("c", "account");
-        var fourth = gate.enter("d", "account");
-        assertThat(third).isNotDone();
+        assertThat(second).isNotDone();
         gate.release("a");
-        assertThat(third).isDone();
-        assertThat(fourth).isNotDone();
+        assertThat(second).isDone();
+        assertThat(third).isNotDone();
         nanos.addAndGet(3_000_000_000L);
         gate.advance();
-        assertThat(fourth).isDone();
+        assertThat(third).isDone();
+    }
+
+    @Test
+    void loads_wait_for_as_long_as_evicted_entities_cannot_leave() {
+        var nanos = new AtomicLong();
+        var gate = new LoadGate(100, nanos::get);
+        gate.onLeaving("a", 60);
+        gate.onLeaving("b", 60);
+        var load = gate.enter("c", "account");
+        nanos.addAndGet(60_000_000_000L);
+        gate.advance();
+
+        assertThat(load).isNotDone();
+        gate.release("a");
+        assertThat(load).isDone();
     }
 
     private void fill() {

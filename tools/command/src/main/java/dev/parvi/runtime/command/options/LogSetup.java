@@ -17,6 +17,8 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartLog;
 import dev.parvi.runtime.management.Json;
 import dev.parvi.tasks.LogBacklog;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -62,7 +64,8 @@ public final class LogSetup {
     public static BooleanSupplier installForNode(NodeSettings settings) {
         var layout = layout(settings.log(), settings.name());
         var folder = settings.data().resolve("unwritten-audit");
-        var log = new QueuedLog(layout, System.out, folder);
+        // System.out would hide a failed write.
+        var log = new QueuedLog(layout, new FileOutputStream(FileDescriptor.out), folder);
         if (!install(layout, log)) return () -> true;
         LogBacklog.readFrom(log::backlog);
         try {

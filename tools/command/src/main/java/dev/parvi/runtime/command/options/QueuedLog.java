@@ -6,7 +6,7 @@ import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import dev.parvi.tasks.LogBacklog;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +38,11 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
     private static final Duration FLUSH_CHECKED_EVERY = Duration.ofMillis(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final String SAVED = ".log";
 
     private final Layout<ILoggingEvent> layout;
-    private final PrintStream output;
+    private final OutputStream output;
     private final Path folder;
     private final AsyncAppenderBase<Line> queue = new AsyncAppenderBase<>();
     /** The kept lines that are neither written nor saved. */
@@ -70,7 +71,7 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    QueuedLog(Layout<ILoggingEvent> layout, PrintStream output, Path folder) {
+    QueuedLog(Layout<ILoggingEvent> layout, OutputStream output, Path folder) {
         this.layout = layout;
         this.output = output;
         this.folder = folder;
@@ -167,14 +168,29 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
         @Override
         protected void append(Line line) {
-            output.write(line.text, 0, line.text.length);
-            output.flush();
-            movedNanos = System.nanoTime();
+            var isWritten = tryWrite(line);
+            while (!isWritten && line.kept > 0) {
+                if (!queue.isStarted()) return;
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+                isWritten = tryWrite(line);
+            }
+            if (isWritten) movedNanos = System.nanoTime();
+            else dropped.incrementAndGet();
             if (line.kept > 0) forget(line);
             kept.addAndGet(-line.kept);
             var isHalfEmpty = droppableBytes.addAndGet(-line.droppableBytes()) < BYTES_MAX / 2;
-            if (isHalfEmpty) reportDrops();
+            if (isWritten && isHalfEmpty) reportDrops();
             waiting.decrementAndGet();
+        }
+
+        /** Fails if the reader has ended, or the disk is full. */
+        private boolean tryWrite(Line line) {
+            try {
+                output.write(line.text);
+                return true;
+            } catch (IOException failure) {
+                return false;
+            }
         }
 
         private void forget(Line line) {
@@ -193,7 +209,7 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
             reportedDrops += count;
             if (count > 0)
                 LoggerFactory.getLogger(QueuedLog.class)
-                        .warn("{} lines of the log were dropped, because the output was not read in time", count);
+                        .warn("{} lines of the log were dropped, because the output has blocked or failed", count);
         }
     }
 }

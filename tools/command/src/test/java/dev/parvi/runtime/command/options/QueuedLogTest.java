@@ -11,13 +11,15 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.LayoutBase;
 import dev.parvi.tasks.LogBacklog;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,26 @@ final class QueuedLogTest {
     }
 
     @Test
+    void a_kept_line_is_written_again_after_the_output_has_failed() {
+        var isFull = new AtomicBoolean(true);
+        var log = start(new FilterOutputStream(pipe) {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                if (isFull.get()) throw new IOException("No space left on device");
+                out.write(bytes, from, length);
+            }
+        });
+        pipe.read.complete(null);
+        log.doAppend(line("other", false));
+        log.doAppend(line("audit", true));
+        await().atMost(WAIT_MAX).until(() -> log.backlog().dropped() == 1);
+
+        isFull.set(false);
+        await().atMost(WAIT_MAX).until(() -> log.backlog().kept() == 0);
+        assertThat(pipe.lines()).containsExactly("audit");
+    }
+
+    @Test
     void the_next_process_writes_the_kept_lines_of_one_that_has_ended_with_a_blocked_output() throws IOException {
         var blocked = start(pipe);
         blocked.doAppend(line("other", false));
@@ -87,14 +109,14 @@ final class QueuedLogTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    private QueuedLog start(Pipe output) {
+    private QueuedLog start(OutputStream output) {
         var layout = new LayoutBase<ILoggingEvent>() {
             @Override
             public String doLayout(ILoggingEvent event) {
                 return event.getMessage() + "\n";
             }
         };
-        var log = new QueuedLog(layout, new PrintStream(output, false, StandardCharsets.UTF_8), folder);
+        var log = new QueuedLog(layout, output, folder);
         log.setContext(context);
         log.start();
         logs.add(log);
