@@ -253,6 +253,16 @@ class AdmissionIT {
     }
 
     @Test
+    void a_request_may_have_exactly_the_stated_number_of_headers() {
+        try (var server = new TestHttpServer("parvi.http.headers-max = 10")) {
+            var head = "GET /wallet/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
+
+            assertThat(server.raw(head + "X-A: 1\r\n".repeat(8) + "\r\n")).startsWith("HTTP/1.1 200");
+            assertThat(server.raw(head + "X-A: 1\r\n".repeat(9) + "\r\n")).contains("may have 10 headers");
+        }
+    }
+
+    @Test
     void a_response_above_the_total_limit_is_refused_with_the_setting_to_change()
             throws IOException, InterruptedException {
         try (var server = new TestHttpServer("parvi.http.answers-bytes-max = 100KiB")) {

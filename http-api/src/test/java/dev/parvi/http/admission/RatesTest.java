@@ -23,6 +23,16 @@ class RatesTest {
     }
 
     @Test
+    void the_queries_of_a_list_delay_the_next_request() {
+        var rates = new Rates<String>(10, 160);
+        assertThat(rates.take("a", 0)).isZero();
+        rates.charge("a", 100, 0);
+
+        assertThat(rates.take("a", 9 * SECOND)).isPositive();
+        assertThat(rates.take("a", 10 * SECOND)).isZero();
+    }
+
+    @Test
     void rates_below_one_per_second_are_supported() {
         var rates = new Rates<String>(0.5, 160);
 

@@ -43,7 +43,7 @@ final class CassandraSettingsTest {
                         2,
                         10,
                         Duration.ofMillis(500),
-                        100_000,
+                        (int) (Runtime.getRuntime().maxMemory() / 4_096),
                         Growth.USUAL));
     }
 
@@ -87,7 +87,7 @@ final class CassandraSettingsTest {
                         11,
                         12,
                         Duration.ofMillis(13),
-                        100_000,
+                        (int) (Runtime.getRuntime().maxMemory() / 4_096),
                         Growth.USUAL));
     }
 
