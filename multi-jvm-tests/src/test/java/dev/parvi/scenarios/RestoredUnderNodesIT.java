@@ -43,8 +43,9 @@ final class RestoredUnderNodesIT {
                 assertThat(deposit(cluster, account).generation()).isPositive();
             }
             assertThat(bank.transfer("t", "a0", "a1", 101)).isEqualTo(NodeApi.COMPLETED);
-            assertThat(RisksIT.risks(cluster.node("B")))
-                    .contains("restored-store")
+            // A node that has loaded no entity since the restore learns of it with its next check.
+            assertThat(NodeApi.eventually()
+                            .until(() -> RisksIT.risks(cluster.node("B")), risks -> risks.contains("restored-store")))
                     .doesNotContain("paused");
             sqlite("backup to");
             last = deposit(cluster, "a0").value();
