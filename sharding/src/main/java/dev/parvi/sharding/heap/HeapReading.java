@@ -5,8 +5,10 @@ import com.sun.management.GcInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The use of the heap after a collection.
@@ -66,8 +68,8 @@ record HeapReading(long collections, long bytes, boolean isPressing) {
     private static long bytesAfter(GcInfo collection) {
         var usage = collection.getMemoryUsageAfterGc();
         return POOLS.stream()
-                .filter(pool -> usage.containsKey(pool.getName()))
-                .mapToLong(pool -> usage.get(pool.getName()).getUsed())
+                .flatMap(pool -> Stream.ofNullable(usage.get(pool.getName())))
+                .mapToLong(MemoryUsage::getUsed)
                 .sum();
     }
 }

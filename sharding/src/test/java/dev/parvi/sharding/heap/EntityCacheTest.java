@@ -1,5 +1,6 @@
 package dev.parvi.sharding.heap;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ListValue;
@@ -76,7 +77,7 @@ final class EntityCacheTest {
     void a_state_that_grows_makes_other_entities_leave() {
         for (var n = 0; n < 900; n++) use("filler" + n, false);
         for (var n = 0; n < 10; n++) use("filler0", false);
-        var grown = live.get("filler0");
+        var grown = requireNonNull(live.get("filler0"));
 
         assertThat(grown.onEvent(40)).isTrue();
         grown.measure(StringValue.of("s".repeat(20_000_000)), 0);
@@ -150,6 +151,6 @@ final class EntityCacheTest {
     }
 
     private void stopEvicted() {
-        while (!leaving.isEmpty()) live.remove(leaving.remove()).onStopped();
+        while (!leaving.isEmpty()) requireNonNull(live.remove(leaving.remove())).onStopped();
     }
 }
