@@ -92,7 +92,7 @@ final class RunCommand implements Callable<Integer> {
             throw failure;
         } finally {
             jars.close();
-            flushLog.getAsBoolean();
+            var _ = flushLog.getAsBoolean();
         }
     }
 
@@ -124,7 +124,7 @@ final class RunCommand implements Callable<Integer> {
         var node = running.getAndSet(null);
         var isOwnStop = node != null || stopStandby.getAsBoolean();
         var exit = node == null || node.stop() ? StartFailure.Exit.OK : StartFailure.Exit.FAULT;
-        flushLog.getAsBoolean();
+        var _ = flushLog.getAsBoolean();
         if (!isOwnStop) return;
         jars.close();
         Runtime.getRuntime().halt(exit.code());
