@@ -123,7 +123,7 @@ public final class ListReplies {
                     .runWith(Sink.seq(), system)
                     .toCompletableFuture()
                     .thenApplyAsync(entities -> Answers.list(entities, page.next()), system.dispatcher())
-                    .whenComplete((response, failure) -> held.release());
+                    .whenCompleteAsync((response, failure) -> held.release(), Runnable::run);
         }
 
         private CompletableFuture<byte[]> ask(EntityHead entity) {
