@@ -133,7 +133,9 @@ public final class Admission {
             Consumer<Permit> onPermit,
             Consumer<NotAdmitted> onRefused) {
         var places = work == Work.PAGE || work == Work.PAGE_WITH_QUERIES ? pages : limiter;
-        if (!places.enter(work, caller, maxWait, onPermit, () -> onRefused.accept(overloaded())))
+        // A node that refuses commands has no time for pages either.
+        var isOverloaded = places == pages && !limiter.hasCapacity(caller);
+        if (isOverloaded || !places.enter(work, caller, maxWait, onPermit, () -> onRefused.accept(overloaded())))
             onRefused.accept(overloaded());
         else if (places.hasQueue()) sweeps.onBusy();
     }
