@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -294,7 +295,8 @@ final class StayingUpScenario {
     }
 
     private static boolean isWaiting(String log) {
-        return log.contains("joins when it") || log.contains("opens its store") || log.contains("parvi: ");
+        return Stream.of("joins when it", "opens its store", "parvi: ", "cannot be read or changed")
+                .anyMatch(log::contains);
     }
 
     private static String logOf(TestNode node) {
