@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 public final class HeapSettings {
     public static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
 
-    /** Entities get little more than half of the heap, so it is full before there are this many. */
+    /** Entities get at most half of the heap, so it is full before there are this many. */
     private static final int HEAP_BYTES_PER_ENTITY = 4 << 10;
 
     private HeapSettings() {}

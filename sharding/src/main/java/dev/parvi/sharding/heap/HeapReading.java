@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * The use of the heap after a collection.
  *
  * @param collections their number so far
- * @param isPressing whether the bytes must be taken for live objects. After most collections, they include the garbage of the old generation
+ * @param isExact whether the bytes are those of live objects. After most collections, they include the garbage of the old generation
  */
-record HeapReading(long collections, long bytes, boolean isPressing) {
+record HeapReading(long collections, long bytes, boolean isExact) {
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
@@ -40,9 +40,6 @@ record HeapReading(long collections, long bytes, boolean isPressing) {
     private static final Set<String> OF_WHOLE_HEAP =
             Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep", "ZGC Major Cycles", "Shenandoah Cycles");
 
-    /** G1 removes old garbage before the heap is so full, unless there is none. */
-    private static final long NEARLY_FULL_BYTES = Runtime.getRuntime().maxMemory() / 100 * 85;
-
     private static volatile HeapReading last = new HeapReading(
             0, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(), false);
 
@@ -58,8 +55,7 @@ record HeapReading(long collections, long bytes, boolean isPressing) {
             if (info == null || info.getEndTime() < endMillis) continue;
             endMillis = info.getEndTime();
             var bytes = bytesAfter(info);
-            known = new HeapReading(
-                    collections, bytes, OF_WHOLE_HEAP.contains(collector.getName()) || bytes >= NEARLY_FULL_BYTES);
+            known = new HeapReading(collections, bytes, OF_WHOLE_HEAP.contains(collector.getName()));
         }
         last = known;
         return known;

@@ -1,6 +1,6 @@
 package dev.parvi.sharding.heap;
 
-/** The bytes that entities may take: what the rest of the process leaves of five eighths of the heap, but at least a tenth of it. Not thread-safe. */
+/** The bytes that entities may take: what the rest of the process leaves of half of the heap, but at least a tenth of it. Not thread-safe. */
 final class HeapShare {
     private final long capacity;
     private long collections = -1;
@@ -15,8 +15,8 @@ final class HeapShare {
         if (heap.collections() != collections) {
             collections = heap.collections();
             var found = Math.max(0, heap.bytes() - entityBytes);
-            otherBytes = heap.isPressing() ? found : Math.min(otherBytes, found);
+            otherBytes = heap.isExact() ? found : Math.min(otherBytes, found);
         }
-        return Math.max(capacity / 10, capacity / 8 * 5 - otherBytes);
+        return Math.max(capacity / 10, capacity / 2 - otherBytes);
     }
 }

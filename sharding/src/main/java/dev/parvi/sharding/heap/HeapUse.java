@@ -43,7 +43,7 @@ public final class HeapUse {
     }
 
     private static boolean isNearlyFull(HeapReading heap) {
-        return heap.isPressing() && heap.bytes() >= HeapReading.CAPACITY / 4 * 3;
+        return heap.isExact() && heap.bytes() >= HeapReading.CAPACITY / 4 * 3;
     }
 
     /** What one thread has allocated since {@link #begin}. */
@@ -63,7 +63,7 @@ public final class HeapUse {
         public boolean isFillingHeap() {
             levelMin = Math.min(levelMin, level);
             liveLevelMin = Math.min(liveLevelMin, liveLevel);
-            var growth = reading.isPressing() ? liveLevel - liveLevelMin : level - levelMin;
+            var growth = reading.isExact() ? liveLevel - liveLevelMin : level - levelMin;
             if (collections != reading.collections() && liveLevel - liveLevelMin < SUSPICIOUS_BYTES / 2)
                 garbage = allocatedAtSample;
             collections = reading.collections();

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** The heap has 160 MB, of which entities may take 100. Each has a state of about 100 kB. */
+/** The heap has 200 MB, of which entities may take 100. Each has a state of about 100 kB. */
 @NullMarked
 final class EntityCacheTest {
     private static final long MB = 1_000_000;
@@ -27,7 +27,7 @@ final class EntityCacheTest {
             IntStream.range(0, 200).mapToObj(n -> "used" + n).toList();
 
     private HeapReading heap = new HeapReading(0, 0, false);
-    private final EntityCache cache = new EntityCache(160 * MB, () -> heap);
+    private final EntityCache cache = new EntityCache(200 * MB, () -> heap);
     private final Map<String, EntityCache.Resident> live = new HashMap<>();
     private final Queue<String> leaving = new ArrayDeque<>();
 
@@ -66,7 +66,7 @@ final class EntityCacheTest {
         assertThat(live).as("after a reading with garbage").hasSizeGreaterThan(900);
 
         collect(new HeapReading(2, 250 * MB, true));
-        assertThat(live).hasSizeBetween(140, 160);
+        assertThat(live).hasSizeBetween(180, 200);
 
         collect(new HeapReading(3, 16 * MB, false));
         fill();
