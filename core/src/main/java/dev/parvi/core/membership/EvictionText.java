@@ -26,10 +26,10 @@ public final class EvictionText {
     /** Returns why a node is stuck, without a full stop. */
     public static String obstacle(Eviction.Cause cause) {
         return switch (cause) {
-            case FAILING_STORE -> "its writes to the store fail, although those of other nodes succeed";
+            case FAILING_STORE -> "its writes to the store fail, although other nodes can write";
             case SLOW_STORE -> "the store answers it much later than other nodes";
             case BLOCKED_THREADS -> "its requests get no thread";
-            case BLOCKED_LOG -> "nobody reads its output, so its audit log is full";
+            case BLOCKED_LOG -> "its output is blocked, so its audit log is full";
             default -> "it does not reach the store, although other nodes do";
         };
     }

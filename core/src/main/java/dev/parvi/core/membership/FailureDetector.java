@@ -70,7 +70,7 @@ public final class FailureDetector {
     /** The nodes whose ports are tried, and the value for {@link #onHandshakes}. */
     public record DuePorts(List<Long> nodes, long begun) {}
 
-    /** Whether the work of this node must be compared with that of the others. */
+    /** Whether the work of this node must be compared with the work of the others. */
     public enum Comparison {
         /** It has no others, or is no member. */
         IMPOSSIBLE,

@@ -3,7 +3,7 @@ package dev.parvi.core.membership;
 import dev.parvi.protobuf.DelayReport;
 import dev.parvi.protobuf.Eviction.Cause;
 
-/** Whether the work of this node completes, and how it compares with that of another node. Times are milliseconds of the node's running time. */
+/** Whether the work of this node completes, and how it compares with the work of another node. Times are milliseconds of the node's running time. */
 final class OwnWork {
     /** Drivers back off, so other nodes may need as long as an outage has lasted to work again, up to this time. */
     private static final long RECOVERY_MILLIS = 30_000;

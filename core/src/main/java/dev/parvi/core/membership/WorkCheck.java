@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkCheck {
     private static final int ROUNDS_BETWEEN = 4;
-    /** Nodes share these logs, so that those of lost nodes do not add up. Each write goes to the next, so that no node depends on one range of a ring. */
+    /** Nodes share these logs, so that lost nodes leave no logs behind. Each write goes to the next log, so that no node depends on one range of a ring. */
     private static final int LOGS = 64;
 
     private static final int ERASED_EVERY = 16;

@@ -107,10 +107,10 @@ final class StayingUpTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            CANNOT_WRITE    | its writes to the store fail, although those of other nodes succeed
+            CANNOT_WRITE    | its writes to the store fail, although other nodes can write
             SLOW_STORE      | the store answers it much later than other nodes
             BLOCKED_THREADS | its requests get no thread
-            BLOCKED_LOG     | nobody reads its output, so its audit log is full
+            BLOCKED_LOG     | its output is blocked, so its audit log is full
             """)
     void a_node_that_cannot_work_is_named_with_its_obstacle(Ailment ailment, String obstacle) {
         SickCluster.run(

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The use of the heap after a collection.
  *
  * @param collections their number so far
- * @param isExact whether the bytes are those of live objects. After most collections, they include the garbage of the old generation
+ * @param isExact whether only live objects are counted. After most collections, the bytes include the garbage of the old generation
  */
 record HeapReading(long collections, long bytes, boolean isExact) {
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()

@@ -132,7 +132,7 @@ final class HeapWatch {
         terminate();
     }
 
-    /** The write blocks if nobody reads the output, so the other watching thread follows without one. */
+    /** The write blocks if the output is not read, so the other watching thread follows without one. */
     private static void terminate() {
         reserve = null;
         var isFirst = !isEnding;

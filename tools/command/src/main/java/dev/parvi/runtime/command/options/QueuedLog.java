@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log on a thread of its own, so that no other thread waits if nobody reads it. Lines are formatted before they are queued, so that the
+ * Writes the log on a thread of its own, so that no other thread waits if the output blocks. Lines are formatted before they are queued, so that the
  * queue holds no objects of the caller and its size is known.
  *
  * <p>Lines with the marker {@link LogBacklog#KEPT} are never dropped. If the process ends before they are written, they are saved in a folder, and
