@@ -1,6 +1,7 @@
 package dev.parvi.persistence;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.store.HeapSettings;
 import java.time.Duration;
 
 /** The settings under {@code parvi.persistence}. {@code reference.conf} describes them. */
@@ -43,7 +44,10 @@ public record PersistenceSettings(
                 KEYS.read(config, "auto-migrate", Config::getBoolean),
                 KEYS.read(config, "give-up-after", Config::getDuration),
                 KEYS.read(config, "queue-max", Config::getInt),
-                KEYS.read(config, "queue-bytes-max", Config::getBytes),
+                KEYS.read(
+                        config,
+                        "queue-bytes-max",
+                        (section, key) -> HeapSettings.bytes(section, key, 8, 16 << 20, 64 << 20)),
                 KEYS.read(config, "group-max", Config::getInt),
                 KEYS.read(config, "group-wait-max", Config::getDuration),
                 KEYS.read(config, "readers", Config::getInt),

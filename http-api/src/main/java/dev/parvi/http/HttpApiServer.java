@@ -121,7 +121,8 @@ public final class HttpApiServer {
                 new ListReplies(system, client, messages, settings, answers, retries, callers, admissionFilter);
         var lists = new ListReads(history, listReplies, settings, callers);
         var queries = new LiveQueries(client, messages, retries, callers, answers);
-        var live = new LiveStreams(routes, streams, new Watches(history, system.dispatcher()), queries, lists, bodies);
+        var live = new LiveStreams(
+                routes, streams, new Watches(history, system.dispatcher()), queries, lists, bodies, admissionFilter);
         var guarded = new GuardedHistories(client, retries, settings.waiting().requestTimeout());
         var lookups = new Lookups(
                 history, streams, calls, lists, live, guarded, settings, answers, admissionFilter, callers, reserved);

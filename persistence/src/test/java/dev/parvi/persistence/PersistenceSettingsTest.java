@@ -18,7 +18,7 @@ final class PersistenceSettingsTest {
                         false,
                         Duration.ZERO,
                         10_000,
-                        64 << 20,
+                        Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8),
                         512,
                         Duration.ofMillis(5),
                         2,

@@ -169,6 +169,7 @@ final class NodeStarter {
         restores.onGeneration(next -> entities.dropAll());
         inStore.watchLoads(entities::loads);
         journal.admitLoads(entities::admitLoad);
+        journal.paceReplays(entities::awaitReplayed);
         inStore.watchCode(
                 entities.runningCode()::dangerous, new Pauses(all.sharding().quarantineRetry()));
         var queries = new AvailableQueries(

@@ -10,9 +10,13 @@ import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.sharding.explain.CommandTimes;
 import dev.parvi.sharding.explain.LastCommands;
 import dev.parvi.sharding.heap.EntityCache;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * writes it.
  */
 final class LiveEntity {
+    /** Pekko fails a recovery that gets no event for 30 seconds. */
+    private static final Duration MAILBOX_WAIT_MAX = Duration.ofSeconds(10);
+
     private final String name;
     private final ActorRef actor;
     private final EntityCache.Resident resident;
@@ -61,6 +68,13 @@ final class LiveEntity {
 
     EntityCache.Resident resident() {
         return resident;
+    }
+
+    /** Completes when the actor has processed the messages that it has now, has stopped, or has taken too long. */
+    CompletableFuture<Void> awaitMailbox() {
+        return Patterns.ask(actor, new Identify(name), MAILBOX_WAIT_MAX)
+                .<Void>handleAsync((identity, failure) -> null, Runnable::run)
+                .toCompletableFuture();
     }
 
     ActorRef actor() {

@@ -53,6 +53,7 @@ final class NodeEntities implements ProcessOwner {
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
     private final LongAdder unloaded = new LongAdder();
+    private final LongAdder queries = new LongAdder();
     private volatile ShardedEntities.EventListener onStored = (type, entity, revision, event) -> {};
 
     NodeEntities(
@@ -186,7 +187,7 @@ final class NodeEntities implements ProcessOwner {
     }
 
     WorkCheck.Totals loads() {
-        return new WorkCheck.Totals(recovered.sum(), unloaded.sum(), cache.loading());
+        return new WorkCheck.Totals(recovered.sum(), unloaded.sum(), cache.loading(), queries.sum());
     }
 
     void runTurns(ShardedEntities.Turns runner) {
@@ -236,6 +237,7 @@ final class NodeEntities implements ProcessOwner {
     void onAnswered(PendingCommand pending, LiveEntity entity, CommandOutcome outcome, long now) {
         pending.onAnswered(outcome, now);
         if (isWarmUp(pending.command())) return;
+        if (pending.command().method().isQuery()) queries.increment();
         entity.onAnswered(pending.times());
         live.onAnswered(pending.times());
     }

@@ -171,6 +171,12 @@ public final class ShardedEntities implements EntityClient {
         return loading == null ? Futures.done() : loading.resident().admitLoad();
     }
 
+    /** Completes when an entity that is loading has applied the events in its mailbox. Other persistent actors are not waited for. */
+    public CompletableFuture<Void> awaitReplayed(String entity) {
+        var loading = node.live().find(entity);
+        return loading == null ? Futures.done() : loading.awaitMailbox();
+    }
+
     public WorkCheck.Totals loads() {
         return node.loads();
     }

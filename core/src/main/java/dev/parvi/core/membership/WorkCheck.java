@@ -31,7 +31,7 @@ public final class WorkCheck {
     private final StoreMember self;
     private final AtomicLong writes = new AtomicLong();
     private @Nullable Trial trial;
-    private Totals totals = new Totals(0, 0, 0);
+    private Totals totals = new Totals(0, 0, 0, 0);
     private volatile long rounds;
     /** The round in which the first trial since the last success has begun. */
     private long unprovenSince;
@@ -57,8 +57,12 @@ public final class WorkCheck {
         Totals totals();
     }
 
-    /** The appends and loads of a node: those that have ended since its start, and those that are under way. */
-    public record Totals(long completed, long failed, long pending) {}
+    /**
+     * The appends and loads of a node: those that have ended since its start, and those that are under way.
+     *
+     * @param queries the answered ones. They keep a node busy, but do not show that the store works
+     */
+    public record Totals(long completed, long failed, long pending, long queries) {}
 
     public WorkCheck(Worksite node, Logs logs, long self) {
         this.node = node;
@@ -94,9 +98,10 @@ public final class WorkCheck {
     private void count() {
         var before = totals;
         totals = node.totals();
-        perSecond = totals.completed - before.completed;
+        var completed = totals.completed - before.completed;
+        perSecond = completed + totals.queries - before.queries;
         if (totals.failed > before.failed) failedUntil = rounds + FAILURE_ROUNDS;
-        isInDoubt |= totals.failed > before.failed || Math.min(before.pending, totals.pending) > perSecond;
+        isInDoubt |= totals.failed > before.failed || Math.min(before.pending, totals.pending) > completed;
     }
 
     private void begin(FailureDetector.Comparison comparison) {

@@ -10,7 +10,7 @@ import dev.parvi.protobuf.Eviction.Cause;
  * @param hasWritten whether its last check has written to the store
  * @param hasFailedLately whether any of its appends or loads has failed in the last seconds
  * @param isLogStalled whether lines of its log wait, although there may be room for more
- * @param perSecond the appends and loads that the node completes
+ * @param perSecond the appends, loads and queries that the node completes
  */
 public record WorkState(
         long lagMillis,

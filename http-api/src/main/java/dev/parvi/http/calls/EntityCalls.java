@@ -9,6 +9,7 @@ import dev.parvi.entity.OutcomeKinds;
 import dev.parvi.entity.Rejection;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.admission.Permit;
+import dev.parvi.http.admission.SharedBudget;
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.BodyFormat;
 import dev.parvi.http.exchange.HttpProblem;
@@ -27,7 +28,6 @@ import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -50,7 +50,7 @@ public final class EntityCalls {
     private final FreshKeys keys = new FreshKeys();
 
     /** Requests that wait count as open, so they must leave room for others. */
-    private final Semaphore waiters;
+    private final SharedBudget waiters;
 
     public EntityCalls(
             EntityClient client,
@@ -75,7 +75,7 @@ public final class EntityCalls {
         this.retries = retries;
         this.admissionFilter = admissionFilter;
         this.callers = callers;
-        this.waiters = new Semaphore(
+        this.waiters = new SharedBudget(
                 (settings.admission().requestsMax() + settings.admission().queueMax()) / 2);
     }
 
@@ -188,7 +188,7 @@ public final class EntityCalls {
             requireNoneMatchOnQuery();
             var permitted = sender(callers.guard(target.access(), target.id(), request, pending));
             var guarded = callers.mayStart(target, request, pending) ? permitted : new StartGuard(permitted);
-            var sender = longReplies.around(guarded, pending.client());
+            var sender = longReplies.around(guarded, pending.client(), () -> admissionFilter.callerOf(pending));
             if (settings.isClosed()) admissionFilter.requireRate(target);
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var command = command(request, deadlineNanos);
@@ -218,8 +218,9 @@ public final class EntityCalls {
         /** Waits for the end of a process, or until the entity of a query has another revision. There is no outcome only if a process still runs. */
         private CompletableFuture<Optional<CommandOutcome>> waited(
                 EntityClient sender, EntityCommand command, CommandOutcome.Completed first, Permit permit) {
+            var place = waiters.part(admissionFilter.callerOf(pending));
             // A reply that depends on the time may change at any revision.
-            if (first.dependsOnContext() || !waiters.tryAcquire())
+            if (first.dependsOnContext() || !place.tryGrow(1))
                 return CompletableFuture.completedFuture(
                         command.method().isQuery() ? Optional.of(first) : Optional.empty());
             permit.waits();
@@ -232,7 +233,7 @@ public final class EntityCalls {
                     ? waits.until(until, first, reply -> !head.isAtRevision(reply.revision()))
                             .thenApply(changed -> changed.or(() -> Optional.of(first)))
                     : waits.resultOf(until, first);
-            return ended.whenComplete((last, failure) -> waiters.release());
+            return ended.whenComplete((last, failure) -> place.release());
         }
 
         /** Unlike other rejections, that of a process is stored, so a client that has lost an earlier answer can rely on it. */

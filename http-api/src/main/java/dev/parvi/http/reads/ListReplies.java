@@ -8,7 +8,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
-import dev.parvi.http.admission.ByteBudget;
+import dev.parvi.http.admission.SharedBudget;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.RequestMessages;
 import dev.parvi.http.calls.Retries;
@@ -50,7 +50,7 @@ public final class ListReplies {
     private final Callers callers;
     private final AdmissionFilter admissionFilter;
     /** For the replies of all lists. Each is in memory three times while its response is built. */
-    private final ByteBudget budget;
+    private final SharedBudget budget;
 
     public ListReplies(
             ActorSystem system,
@@ -62,7 +62,7 @@ public final class ListReplies {
             Callers callers,
             AdmissionFilter admissionFilter) {
         this.admissionFilter = admissionFilter;
-        this.budget = new ByteBudget(settings.connections().answersBytesMax() / 2);
+        this.budget = new SharedBudget(settings.connections().answersBytesMax() / 2);
         this.system = system;
         this.client = client;
         this.messages = messages;
@@ -104,7 +104,7 @@ public final class ListReplies {
         /** Returns the response with the entities of the page that still exist. */
         CompletableFuture<HttpResponse> addTo(Listed page) {
             var bytesMax = settings.connections().answersBytesMax();
-            var held = budget.part();
+            var held = budget.part(admissionFilter.callerOf(pending));
             return Source.from(page.entities())
                     .mapAsync(PARALLELISM, this::ask)
                     .filter(entity -> entity != DELETED)

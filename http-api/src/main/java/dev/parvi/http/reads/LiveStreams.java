@@ -8,6 +8,7 @@ import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.live.LiveValue;
 import dev.parvi.http.live.Watches;
+import dev.parvi.http.responses.AdmissionFilter;
 import dev.parvi.http.responses.Answers;
 import dev.parvi.http.responses.BodyReader;
 import dev.parvi.http.responses.PendingAnswer;
@@ -50,6 +51,7 @@ public final class LiveStreams {
     private final LiveQueries queries;
     private final ListReads lists;
     private final BodyReader bodies;
+    private final AdmissionFilter admissionFilter;
 
     public LiveStreams(
             Routes routes,
@@ -57,13 +59,15 @@ public final class LiveStreams {
             Watches watches,
             LiveQueries queries,
             ListReads lists,
-            BodyReader bodies) {
+            BodyReader bodies,
+            AdmissionFilter admissionFilter) {
         this.routes = routes;
         this.streams = streams;
         this.watches = watches;
         this.queries = queries;
         this.lists = lists;
         this.bodies = bodies;
+        this.admissionFilter = admissionFilter;
     }
 
     /** Responds to {@link Routes#LIVE_PATH}. A POST has the parameters as its body, because they may be too long for a URL. */
@@ -88,7 +92,9 @@ public final class LiveStreams {
             PendingAnswer answer) {
         var messages = updates(paths, head, answer).map(update -> encoder.apply(update.toMessage()));
         var heartbeat = encoder.apply(LiveUpdate.getDefaultInstance());
-        return queries.callers().whileSignedIn(request, answer, streams.untilEnd(messages, heartbeat));
+        return queries.callers()
+                .whileSignedIn(
+                        request, answer, streams.untilEnd(admissionFilter.callerOf(answer), messages, heartbeat));
     }
 
     private Source<LiveValue.Update, NotUsed> updates(List<String> paths, RequestHead head, PendingAnswer answer) {
@@ -114,17 +120,19 @@ public final class LiveStreams {
                 refused++;
             }
         if (refused == values.size()) queries.callers().requirePrincipal(answer);
-        return merged(values);
+        return merged(values, answer);
     }
 
     /** Responds to the request for a list or for totals with a stream of this one value. */
     HttpResponse follow(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
         var subject = subject(request.uri().toRelative().toString(), request, lookup, head, answer);
-        return stream(request, merged(List.of(LiveValue.updates(watches, subject))), answer);
+        return stream(request, merged(List.of(LiveValue.updates(watches, subject)), answer), answer);
     }
 
-    private Source<LiveValue.Update, NotUsed> merged(List<Source<LiveValue.Update, NotUsed>> values) {
-        if (!streams.hasCapacity() || watches.values() + values.size() > NODE_VALUES_MAX)
+    private Source<LiveValue.Update, NotUsed> merged(
+            List<Source<LiveValue.Update, NotUsed>> values, PendingAnswer answer) {
+        if (!streams.hasCapacity(admissionFilter.callerOf(answer))
+                || watches.values() + values.size() > NODE_VALUES_MAX)
             throw Refusal.of(ProblemKind.NOT_SERVING, "this node has reached its limit of streams or of live values");
         return Source.from(values)
                 .throttle(STARTS_PER_SECOND / 10, Duration.ofMillis(100))
@@ -133,7 +141,8 @@ public final class LiveStreams {
 
     private HttpResponse stream(HttpRequest request, Source<LiveValue.Update, NotUsed> updates, PendingAnswer answer) {
         var frames = updates.map(LiveValue.Update::toFrame);
-        return Answers.stream(queries.callers().whileSignedIn(request, answer, streams.untilEnd(frames)));
+        return Answers.stream(queries.callers()
+                .whileSignedIn(request, answer, streams.untilEnd(admissionFilter.callerOf(answer), frames)));
     }
 
     /** The audit log gets the first outcome, and each other one. */

@@ -150,10 +150,11 @@ public final class Lookups {
                     .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing later
                             ? CompletableFuture.completedFuture(Answers.notServing(later, ""))
                             : CompletableFuture.failedFuture(failure));
+        var caller = admissionFilter.callerOf(answer);
         return lookUp(Admission.Work.UNTIMED, timeout, answer, () -> {
-            if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
+            if (!streams.hasCapacity(caller)) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
             return guarded.after(streams.prepare(query), query.type(), guard)
-                    .thenApply(prepared -> Answers.stream(permitted.apply(streams.follow(prepared))));
+                    .thenApply(prepared -> Answers.stream(permitted.apply(streams.follow(caller, prepared))));
         });
     }
 
@@ -194,13 +195,15 @@ public final class Lookups {
             RequestHead head,
             PendingAnswer answer,
             UnaryOperator<Source<ByteString, NotUsed>> permitted) {
-        if (!streams.hasCapacity()) return CompletableFuture.completedFuture(Answers.notServing(TOO_MANY_STREAMS, ""));
+        var caller = admissionFilter.callerOf(answer);
+        if (!streams.hasCapacity(caller))
+            return CompletableFuture.completedFuture(Answers.notServing(TOO_MANY_STREAMS, ""));
         var whole = Objects.requireNonNull(lookup.routes().whole());
         var target = Target.ofWhole(lookup.id(), whole, lookup.routes().allow());
         return calls.query(target, HistoryQuery.SNAPSHOT, head, answer, reply -> {
-            if (streams.hasCapacity())
-                return Answers.stream(
-                        permitted.apply(streams.follow(query, reply.revision(), answers.json(reply, target.route()))));
+            if (streams.hasCapacity(caller))
+                return Answers.stream(permitted.apply(
+                        streams.follow(caller, query, reply.revision(), answers.json(reply, target.route()))));
             answer.setCountedAs(ProblemKind.NOT_SERVING.code());
             return Answers.notServing(TOO_MANY_STREAMS, "");
         });

@@ -33,7 +33,8 @@ public final class AdmissionFilter {
         admission.chargeRate(answer.caller().id(), answer.client(), forwarded(answer.request()), queries);
     }
 
-    private Object callerOf(PendingAnswer answer) {
+    /** Returns what the requests of one caller have in common. */
+    public Object callerOf(PendingAnswer answer) {
         return admission.callerOf(answer.caller().id(), answer.client(), forwarded(answer.request()));
     }
 

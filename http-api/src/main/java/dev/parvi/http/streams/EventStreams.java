@@ -3,6 +3,8 @@ package dev.parvi.http.streams;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.http.admission.ReadQueue;
+import dev.parvi.http.admission.SharedBudget;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -41,7 +42,8 @@ public final class EventStreams {
     private final EventText text;
     private final Executor executor;
     private final Map<String, Follower> followers = new HashMap<>();
-    private final AtomicInteger open = new AtomicInteger();
+    private final SharedBudget places;
+    private final ReadQueue reads;
     private volatile boolean isOver;
     private final SharedKillSwitch ending = KillSwitches.shared("live-values");
 
@@ -57,6 +59,8 @@ public final class EventStreams {
             Function<String, byte[]> quoted,
             Executor executor) {
         this.executor = executor;
+        this.places = new SharedBudget(settings.streamsMax());
+        this.reads = new ReadQueue(executor);
         this.history = history;
         this.settings = settings;
         this.text = new EventText(json, quoted);
@@ -98,7 +102,7 @@ public final class EventStreams {
     }
 
     /**
-     * Returns the query to {@linkplain #follow(HistoryQuery) follow} if a stream can start; fails like {@link #page}. Its cursor is fixed, so a
+     * Returns the query to {@linkplain #follow(Object, HistoryQuery) follow} if a stream can start; fails like {@link #page}. Its cursor is fixed, so a
      * client that sees the stream open and then sends a command gets the event.
      */
     public CompletableFuture<HistoryQuery> prepare(HistoryQuery query) {
@@ -114,21 +118,21 @@ public final class EventStreams {
         return query.beginsNow() ? history.changesEnd() : CompletableFuture.completedFuture(query.cursor());
     }
 
-    /** Returns whether the node accepts another stream. */
-    public boolean hasCapacity() {
-        return !isOver && open.get() < settings.streamsMax();
+    /** Returns whether the node accepts another stream of this caller. */
+    public boolean hasCapacity(Object caller) {
+        return !isOver && places.hasRoom(caller, 1);
     }
 
     /** Returns the number of open streams. */
-    int open() {
-        return open.get();
+    long open() {
+        return places.taken();
     }
 
     /** Streams the existing events, then new ones. */
-    public Source<ByteString, NotUsed> follow(HistoryQuery query) {
+    public Source<ByteString, NotUsed> follow(Object caller, HistoryQuery query) {
         return query.isFeed()
-                ? follow(query.type(), query.cursor())
-                : follow(query.type(), query.id(), query.after(), ByteString.emptyByteString());
+                ? follow(caller, query.type(), query.cursor())
+                : follow(caller, query.type(), query.id(), query.after(), ByteString.emptyByteString());
     }
 
     /**
@@ -136,15 +140,16 @@ public final class EventStreams {
      *
      * @param reply the reply of the default query at this revision as a JSON value on one line; further members may follow it
      */
-    public Source<ByteString, NotUsed> follow(HistoryQuery query, long revision, byte[] reply) {
-        return follow(query.type(), query.id(), revision, EventText.snapshot(revision, reply));
+    public Source<ByteString, NotUsed> follow(Object caller, HistoryQuery query, long revision, byte[] reply) {
+        return follow(caller, query.type(), query.id(), revision, EventText.snapshot(revision, reply));
     }
 
     /** Streams the events of an entity after a revision, then new ones. */
-    private Source<ByteString, NotUsed> follow(EntityType<?, ?> type, String id, long after, ByteString snapshot) {
+    private Source<ByteString, NotUsed> follow(
+            Object caller, EntityType<?, ?> type, String id, long after, ByteString snapshot) {
         // The snapshot is released when it is sent, because the stream can stay open for a long time.
         var first = new AtomicReference<>(snapshot);
-        return stream("", () -> {
+        return stream(caller, "", () -> {
             var follower = enter(type, id);
             var frames = Source.unfoldAsync(after, last -> {
                 var unsent = first.getAndSet(ByteString.emptyByteString());
@@ -157,18 +162,22 @@ public final class EventStreams {
     }
 
     /** Streams the events of all entities of a type after a cursor, then new ones. */
-    private Source<ByteString, NotUsed> follow(EntityType<?, ?> type, String cursor) {
-        return stream(cursor, () -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
+    private Source<ByteString, NotUsed> follow(Object caller, EntityType<?, ?> type, String cursor) {
+        return stream(
+                caller,
+                cursor,
+                () -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
     }
 
     /** Makes frames one of the streams of this node, which stays open until that ends them. */
-    public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> frames) {
-        return stream("", () -> endless(frames));
+    public Source<ByteString, NotUsed> untilEnd(Object caller, Source<ByteString, NotUsed> frames) {
+        return stream(caller, "", () -> endless(frames));
     }
 
-    /** Like {@link #untilEnd(Source)}, for other messages than server-sent events. */
-    public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> messages, ByteString heartbeat) {
-        return counted(() -> endless(messages)).keepAlive(settings.heartbeat(), () -> heartbeat);
+    /** Like {@link #untilEnd(Object, Source)}, for other messages than server-sent events. */
+    public Source<ByteString, NotUsed> untilEnd(
+            Object caller, Source<ByteString, NotUsed> messages, ByteString heartbeat) {
+        return counted(caller, () -> endless(messages)).keepAlive(settings.heartbeat(), () -> heartbeat);
     }
 
     private Opened endless(Source<ByteString, NotUsed> frames) {
@@ -189,14 +198,15 @@ public final class EventStreams {
         }
     }
 
-    private Source<ByteString, NotUsed> counted(Opening opening) {
+    private Source<ByteString, NotUsed> counted(Object caller, Opening opening) {
         return Source.lazySource(() -> {
-                    open.incrementAndGet();
+                    var place = places.part(caller);
+                    place.grow(1);
                     var opened = opening.open();
                     return opened.frames.watchTermination((nothing, done) -> {
                         done.whenCompleteAsync(
                                 (end, failure) -> {
-                                    open.decrementAndGet();
+                                    place.release();
                                     opened.onEnd.run();
                                 },
                                 Runnable::run);
@@ -206,9 +216,9 @@ public final class EventStreams {
                 .mapMaterializedValue(any -> NotUsed.getInstance());
     }
 
-    private Source<ByteString, NotUsed> stream(String cursor, Opening opening) {
+    private Source<ByteString, NotUsed> stream(Object caller, String cursor, Opening opening) {
         return Source.single(EventText.retry(RETRY.toMillis(), cursor))
-                .concatLazy(counted(opening))
+                .concatLazy(counted(caller, opening))
                 .concatLazy(Source.single(EventText.retry(RETRY_ELSEWHERE.toMillis())))
                 .keepAlive(settings.heartbeat(), EventText::heartbeat);
     }
@@ -224,7 +234,7 @@ public final class EventStreams {
     /** Returns the next page with events. Empty pages are skipped. */
     private CompletionStage<Optional<Pair<String, ByteString>>> nextChanges(EntityType<?, ?> type, String cursor) {
         if (isOver) return CompletableFuture.completedFuture(Optional.empty());
-        return history.changes(type, cursor, FEED_PAGE).thenCompose(changes -> {
+        return reads.run(() -> history.changes(type, cursor, FEED_PAGE)).thenCompose(changes -> {
             if (!changes.events().isEmpty())
                 return CompletableFuture.completedFuture(
                         Optional.of(Pair.create(changes.next(), text.frames(changes.events(), changes.next()))));
@@ -238,8 +248,8 @@ public final class EventStreams {
 
     private Follower enter(EntityType<?, ?> type, String id) {
         synchronized (followers) {
-            var follower =
-                    followers.computeIfAbsent(name(type, id), name -> new Follower(history, text, type, id, executor));
+            var follower = followers.computeIfAbsent(
+                    name(type, id), name -> new Follower(history, reads, text, type, id, executor));
             follower.enter();
             if (isOver) follower.end();
             return follower;

@@ -1,6 +1,7 @@
 package dev.parvi.http.streams;
 
 import dev.parvi.entity.EntityType;
+import dev.parvi.http.admission.ReadQueue;
 import dev.parvi.http.streams.EntityHistory.PastEvent;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class Follower {
     private static final long UNKNOWN = -1;
 
     private final EntityHistory history;
+    private final ReadQueue reads;
     private final EventText text;
     private final EntityType<?, ?> type;
     private final String id;
@@ -49,9 +51,16 @@ final class Follower {
     /**
      * @param executor runs the work in the background
      */
-    Follower(EntityHistory history, EventText text, EntityType<?, ?> type, String id, Executor executor) {
+    Follower(
+            EntityHistory history,
+            ReadQueue reads,
+            EventText text,
+            EntityType<?, ?> type,
+            String id,
+            Executor executor) {
         this.executor = executor;
         this.history = history;
+        this.reads = reads;
         this.text = text;
         this.type = type;
         this.id = id;
@@ -84,13 +93,14 @@ final class Follower {
             if (first != null && after + (first.followsRemoved ? 0 : 1) >= first.revision)
                 return CompletableFuture.completedFuture(behind(after));
         }
-        return history.read(type, id, after, READ_MAX).thenCompose(events -> {
-            if (!events.isEmpty()) return CompletableFuture.completedFuture(frames(events));
-            // All of them were deleted, so the next event comes after the head.
-            synchronized (this) {
-                return await(Math.max(after, head));
-            }
-        });
+        return reads.run(() -> history.read(type, id, after, READ_MAX).thenApply(this::frames))
+                .thenCompose(missed -> {
+                    if (!missed.isEmpty()) return CompletableFuture.completedFuture(missed);
+                    // All of them were deleted, so the next event comes after the head.
+                    synchronized (this) {
+                        return await(Math.max(after, head));
+                    }
+                });
     }
 
     private CompletableFuture<List<Frame>> await(long after) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("unit")
 final class EventStreamsTest {
+    private static final String CALLER = "alice";
     private static final Pattern ID = Pattern.compile("^id: (.*)$", Pattern.MULTILINE);
     private static final EntityType<CarState, CarEvent> CAR = EntityType.of(
             "car",
@@ -60,7 +61,7 @@ final class EventStreamsTest {
     @Test
     void a_snapshot_comes_before_the_events() {
         history.drive("a", 3);
-        var stream = streams.follow(query("a", 0), 2, "{\"meters\":\"1\"}".getBytes(StandardCharsets.UTF_8))
+        var stream = streams.follow(CALLER, query("a", 0), 2, "{\"meters\":\"1\"}".getBytes(StandardCharsets.UTF_8))
                 .runWith(Sink.queue(), system);
         assertThat(pull(stream)).isEqualTo("retry: 1000\n\n");
         assertThat(pull(stream))
@@ -75,7 +76,7 @@ final class EventStreamsTest {
         history.drive("a", 1);
         var first = open("a", 0);
         revisions(first, 1);
-        var stream = streams.follow(query("a", 0), 3, "{}".getBytes(StandardCharsets.UTF_8))
+        var stream = streams.follow(CALLER, query("a", 0), 3, "{}".getBytes(StandardCharsets.UTF_8))
                 .runWith(Sink.queue(), system);
         assertThat(revisions(stream, 1)).containsExactly(3L);
         history.drive("a", 3);
@@ -164,7 +165,7 @@ final class EventStreamsTest {
     void streams_of_one_entity_share_a_request_to_its_owner() {
         var many = streams(new StreamSettings(1_000, Duration.ofSeconds(30), Duration.ofMillis(5), 100));
         var all = new ArrayList<SinkQueueWithCancel<ByteString>>();
-        for (var n = 0; n < 200; n++) all.add(many.follow(query("a", 0)).runWith(Sink.queue(), system));
+        for (var n = 0; n < 200; n++) all.add(many.follow(CALLER, query("a", 0)).runWith(Sink.queue(), system));
         all.forEach(this::pull);
         history.drive("a", 1);
         all.forEach(stream -> assertThat(revisions(stream, 1)).containsExactly(1L));
@@ -179,30 +180,44 @@ final class EventStreamsTest {
         pull(first);
         pull(second);
         await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 2);
-        assertThat(streams.hasCapacity()).isFalse();
+        assertThat(streams.hasCapacity(CALLER)).isFalse();
         first.cancel();
         await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 1);
-        assertThat(streams.hasCapacity()).isTrue();
+        assertThat(streams.hasCapacity(CALLER)).isTrue();
+    }
+
+    @Test
+    void one_caller_leaves_streams_for_the_others() {
+        var many = streams(new StreamSettings(90, Duration.ofSeconds(30), Duration.ofMillis(5), 100));
+        while (many.hasCapacity(CALLER)) {
+            var before = many.open();
+            pull(many.follow(CALLER, query("a", 0)).runWith(Sink.queue(), system));
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> many.open() > before);
+        }
+        assertThat(many.open()).isEqualTo(80);
+        assertThat(many.hasCapacity("bob")).isTrue();
     }
 
     @Test
     void a_leaving_node_ends_its_streams_with_a_reconnection_time() {
         history.drive("a", 1);
         var stream = open("a", 0);
-        var feed = streams.follow(feed("")).runWith(Sink.queue(), system);
+        var feed = streams.follow(CALLER, feed("")).runWith(Sink.queue(), system);
         pull(feed);
         revisions(stream, 1);
         streams.end();
         assertThat(pull(stream)).isEqualTo("retry: 200\n\n");
         assertThat(pull(stream)).isEmpty();
         assertThat(pull(feed)).isEqualTo("retry: 200\n\n");
-        assertThat(streams.hasCapacity()).isFalse();
+        assertThat(streams.hasCapacity(CALLER)).isFalse();
     }
 
     @Test
     void idle_streams_send_heartbeats() {
         var quiet = streams(new StreamSettings(10, Duration.ofMillis(20), Duration.ofSeconds(1), 100));
-        var stream = quiet.follow(query("a", 0)).runWith(Sink.queue(), system);
+        var stream = quiet.follow(CALLER, query("a", 0)).runWith(Sink.queue(), system);
         // On a busy machine, a heartbeat may come before the first line.
         while (!pull(stream).startsWith("retry:")) continue;
         assertThat(pull(stream)).isEqualTo(":\n\n");
@@ -212,11 +227,11 @@ final class EventStreamsTest {
     @Test
     void a_feed_continues_after_a_cursor() {
         history.drive("feed", 7);
-        var feed = streams.follow(feed("")).runWith(Sink.queue(), system);
+        var feed = streams.follow(CALLER, feed("")).runWith(Sink.queue(), system);
         assertThat(ids(feed, 3)).containsExactly("3", "6", "7");
         history.drive("feed", 1);
         assertThat(ids(feed, 1)).containsExactly("8");
-        var later = streams.follow(feed("6")).runWith(Sink.queue(), system);
+        var later = streams.follow(CALLER, feed("6")).runWith(Sink.queue(), system);
         assertThat(ids(later, 2)).containsExactly("6", "8");
     }
 
@@ -227,7 +242,7 @@ final class EventStreamsTest {
         history.drive("feed", 1);
 
         assertThat(prepared.cursor()).isEqualTo("2");
-        assertThat(ids(streams.follow(prepared).runWith(Sink.queue(), system), 2))
+        assertThat(ids(streams.follow(CALLER, prepared).runWith(Sink.queue(), system), 2))
                 .containsExactly("2", "3");
     }
 
@@ -270,7 +285,7 @@ final class EventStreamsTest {
     }
 
     private SinkQueueWithCancel<ByteString> open(String id, long after) {
-        return streams.follow(query(id, after))
+        return streams.follow(CALLER, query(id, after))
                 .viaMat(KillSwitches.single(), Keep.left())
                 .runWith(Sink.queue(), system);
     }

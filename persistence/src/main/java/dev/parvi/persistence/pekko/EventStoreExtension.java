@@ -44,6 +44,7 @@ public final class EventStoreExtension implements Extension {
     private volatile Ownership ownership = Ownership.ALWAYS;
     private volatile Predicate<String> presumedNew = entity -> false;
     private volatile Function<String, CompletableFuture<Void>> loads = entity -> Futures.done();
+    private volatile Function<String, CompletableFuture<Void>> replays = entity -> Futures.done();
 
     private EventStoreExtension(ExtendedActorSystem system) {
         settings = PersistenceSettings.from(system.settings().config());
@@ -90,6 +91,15 @@ public final class EventStoreExtension implements Extension {
 
     CompletableFuture<Void> admitLoad(String entity) {
         return loads.apply(entity);
+    }
+
+    /** Lets a long replay wait until its entity has applied the events that it has got. Not for applications. */
+    public void paceReplays(Function<String, CompletableFuture<Void>> applied) {
+        replays = applied;
+    }
+
+    CompletableFuture<Void> awaitReplayed(String entity) {
+        return replays.apply(entity);
     }
 
     boolean isPresumedNew(String entity) {

@@ -88,7 +88,9 @@ class JournalPlugin extends AsyncWriteJournal {
     @Override
     public Future<Void> doAsyncReplayMessages(
             String entity, long from, long to, long max, Consumer<PersistentRepr> onEvent) {
-        return ScalaFutures.of(store.replay(entity, from, to, max, stored -> onEvent.accept(codec.decode(stored))));
+        var replay = new PacedReplay(
+                store, entity, stored -> onEvent.accept(codec.decode(stored)), () -> extension.awaitReplayed(entity));
+        return ScalaFutures.of(replay.run(from, to, max));
     }
 
     /** An actor may restart while a write of its previous incarnation is in progress. It must see the result of that write. */

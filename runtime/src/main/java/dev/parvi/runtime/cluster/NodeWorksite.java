@@ -13,7 +13,7 @@ final class NodeWorksite implements WorkCheck.Worksite {
 
     private final Executor threads;
     private final StoreHealth store;
-    private volatile Supplier<WorkCheck.Totals> loads = () -> new WorkCheck.Totals(0, 0, 0);
+    private volatile Supplier<WorkCheck.Totals> loads = () -> new WorkCheck.Totals(0, 0, 0, 0);
 
     NodeWorksite(Executor threads, StoreHealth store) {
         this.threads = threads;
@@ -46,6 +46,7 @@ final class NodeWorksite implements WorkCheck.Worksite {
         return new WorkCheck.Totals(
                 writes.appends() + loaded.completed(),
                 writes.failed() + loaded.failed(),
-                writes.queued() + loaded.pending());
+                writes.queued() + loaded.pending(),
+                loaded.queries());
     }
 }

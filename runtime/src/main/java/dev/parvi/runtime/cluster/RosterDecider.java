@@ -63,6 +63,7 @@ public final class RosterDecider implements JoinDecider {
     @Override
     public Future<JoinDecision> decide(SeedNodesInformation info) {
         if (!info.hasSeedNodes()) return tryToFound(info);
+        founder.progress().onContact();
         return FutureConverters.asScala(founder.membership().findLiving())
                 .flatMap(living -> afterSearch(info, living), system.dispatcher());
     }

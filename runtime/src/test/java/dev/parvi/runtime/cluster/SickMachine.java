@@ -30,6 +30,7 @@ final class SickMachine {
     long storeDelayMillis;
     long threadDelayMillis;
     long commandsPerSecond = 100;
+    long queriesPerSecond;
     long pausedUntil;
 
     /** How long a process of this machine is silent after its join, before it has started. */

@@ -182,6 +182,14 @@ final class StayingUpTest {
     }
 
     @Test
+    void a_node_that_is_the_busiest_with_queries_stays() {
+        requireNoLoss(cluster -> {
+            cluster.machine(0).queriesPerSecond = 5_000;
+            cluster.machine(0).threadDelayMillis = 4_000;
+        });
+    }
+
+    @Test
     void a_log_that_blocks_on_all_nodes_costs_none_although_only_one_has_filled_its_queue() {
         requireNoLoss(cluster -> {
             cluster.machines.forEach(machine -> machine.isLogRead = false);

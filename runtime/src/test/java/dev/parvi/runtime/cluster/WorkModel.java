@@ -12,6 +12,7 @@ final class WorkModel implements WorkCheck.Worksite {
     private final SickMachine machine;
     private long completed;
     private long failed;
+    private long queries;
 
     WorkModel(NodeProcess self, RosterLog store) {
         this.self = self;
@@ -45,7 +46,8 @@ final class WorkModel implements WorkCheck.Worksite {
         if (!machine.hasStore || !machine.canWrite) failed += machine.commandsPerSecond;
         else if (machine.threadDelayMillis < Integer.MAX_VALUE) completed += machine.commandsPerSecond;
         if (machine.hasFailingCommands) failed++;
+        queries += machine.queriesPerSecond;
         var isSlow = store.writeMillis + machine.storeDelayMillis >= SLOW_MILLIS;
-        return new WorkCheck.Totals(completed, failed, isSlow ? 2 * machine.commandsPerSecond : 0);
+        return new WorkCheck.Totals(completed, failed, isSlow ? 2 * machine.commandsPerSecond : 0, queries);
     }
 }
