@@ -98,6 +98,7 @@ public final class HttpApiServer {
         var streams = new EventStreams(
                 history,
                 settings.streams(),
+                settings.connections().answersBytesMax() / 2,
                 codecs::eventToMember,
                 JsonBytes::quotedText,
                 system.dispatcher()::execute);

@@ -140,9 +140,9 @@ public final class LiveStreams {
     }
 
     private HttpResponse stream(HttpRequest request, Source<LiveValue.Update, NotUsed> updates, PendingAnswer answer) {
-        var frames = updates.map(LiveValue.Update::toFrame);
-        return Answers.stream(queries.callers()
-                .whileSignedIn(request, answer, streams.untilEnd(admissionFilter.callerOf(answer), frames)));
+        var caller = admissionFilter.callerOf(answer);
+        var frames = streams.untilEnd(caller, updates.map(LiveValue.Update::toFrame));
+        return Answers.stream(queries.callers().whileSignedIn(request, answer, frames));
     }
 
     /** The audit log gets the first outcome, and each other one. */

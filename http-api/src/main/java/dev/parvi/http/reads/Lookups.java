@@ -142,15 +142,15 @@ public final class Lookups {
                     answer,
                     () -> guarded.after(page(request, lookup, query, timeout), query.type(), guard)
                             .thenApply(Answers::events));
-        UnaryOperator<Source<ByteString, NotUsed>> permitted =
-                frames -> callers.whileSignedIn(request, answer, guarded.whilePermitted(frames, query.type(), guard));
+        var caller = admissionFilter.callerOf(answer);
+        UnaryOperator<Source<ByteString, NotUsed>> permitted = frames -> streams.bounded(
+                caller, callers.whileSignedIn(request, answer, guarded.whilePermitted(frames, query.type(), guard)));
         if (query.beginsWithSnapshot())
             return guarded.after(Futures.done(), query.type(), guard)
                     .thenCompose(done -> beginWithSnapshot(query, lookup, head, answer, permitted))
                     .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing later
                             ? CompletableFuture.completedFuture(Answers.notServing(later, ""))
                             : CompletableFuture.failedFuture(failure));
-        var caller = admissionFilter.callerOf(answer);
         return lookUp(Admission.Work.UNTIMED, timeout, answer, () -> {
             if (!streams.hasCapacity(caller)) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
             return guarded.after(streams.prepare(query), query.type(), guard)

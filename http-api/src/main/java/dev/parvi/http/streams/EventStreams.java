@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,7 +42,8 @@ public final class EventStreams {
     private final Executor executor;
     private final Map<String, Follower> followers = new HashMap<>();
     private final SharedBudget places;
-    private final ReadQueue reads;
+    private final SharedBudget unsent;
+    private final ReadQueue queue;
     private volatile boolean isOver;
     private final SharedKillSwitch ending = KillSwitches.shared("live-values");
 
@@ -55,12 +55,14 @@ public final class EventStreams {
     public EventStreams(
             EntityHistory history,
             StreamSettings settings,
+            long unsentBytesMax,
             Function<Message, byte[]> json,
             Function<String, byte[]> quoted,
             Executor executor) {
         this.executor = executor;
         this.places = new SharedBudget(settings.streamsMax());
-        this.reads = new ReadQueue(executor);
+        this.unsent = new SharedBudget(unsentBytesMax);
+        this.queue = new ReadQueue(executor);
         this.history = history;
         this.settings = settings;
         this.text = new EventText(json, quoted);
@@ -151,22 +153,28 @@ public final class EventStreams {
         var first = new AtomicReference<>(snapshot);
         return stream(caller, "", () -> {
             var follower = enter(type, id);
+            var reads = new StreamReads(queue);
             var frames = Source.unfoldAsync(after, last -> {
-                var unsent = first.getAndSet(ByteString.emptyByteString());
-                return unsent.isEmpty()
-                        ? follower.next(last).thenApply(next -> chunk(last, next))
-                        : CompletableFuture.completedFuture(Optional.of(Pair.create(last, unsent)));
+                var opening = first.getAndSet(ByteString.emptyByteString());
+                return opening.isEmpty()
+                        ? reads.cancelAtClose(follower.next(last, reads).thenApply(next -> chunk(last, next)))
+                        : CompletableFuture.completedFuture(Optional.of(Pair.create(last, opening)));
             });
-            return new Opened(frames, () -> leave(type, id, follower));
+            return new Opened(frames, () -> {
+                reads.close();
+                leave(type, id, follower);
+            });
         });
     }
 
     /** Streams the events of all entities of a type after a cursor, then new ones. */
     private Source<ByteString, NotUsed> follow(Object caller, EntityType<?, ?> type, String cursor) {
-        return stream(
-                caller,
-                cursor,
-                () -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
+        return stream(caller, cursor, () -> {
+            var reads = new StreamReads(queue);
+            return new Opened(
+                    Source.unfoldAsync(cursor, last -> reads.cancelAtClose(nextChanges(type, last, reads))),
+                    reads::close);
+        });
     }
 
     /** Makes frames one of the streams of this node, which stays open until that ends them. */
@@ -182,6 +190,11 @@ public final class EventStreams {
 
     private Opened endless(Source<ByteString, NotUsed> frames) {
         return new Opened(frames.concat(Source.<ByteString>never()).via(ending.flow()), () -> {});
+    }
+
+    /** Bounds the memory that the client keeps by not reading. It must be the last stage of a stream. */
+    public Source<ByteString, NotUsed> bounded(Object caller, Source<ByteString, NotUsed> frames) {
+        return frames.via(new UnsentChunks(unsent, caller));
     }
 
     /** Returns false for a part of a stream that has no event. */
@@ -232,7 +245,8 @@ public final class EventStreams {
     }
 
     /** Returns the next page with events. Empty pages are skipped. */
-    private CompletionStage<Optional<Pair<String, ByteString>>> nextChanges(EntityType<?, ?> type, String cursor) {
+    private CompletableFuture<Optional<Pair<String, ByteString>>> nextChanges(
+            EntityType<?, ?> type, String cursor, StreamReads reads) {
         if (isOver) return CompletableFuture.completedFuture(Optional.empty());
         return reads.run(() -> history.changes(type, cursor, FEED_PAGE)).thenCompose(changes -> {
             if (!changes.events().isEmpty())
@@ -242,14 +256,14 @@ public final class EventStreams {
             return CompletableFuture.runAsync(
                             () -> {},
                             CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, executor))
-                    .thenCompose(paused -> nextChanges(type, changes.next()));
+                    .thenCompose(paused -> nextChanges(type, changes.next(), reads));
         });
     }
 
     private Follower enter(EntityType<?, ?> type, String id) {
         synchronized (followers) {
-            var follower = followers.computeIfAbsent(
-                    name(type, id), name -> new Follower(history, reads, text, type, id, executor));
+            var follower =
+                    followers.computeIfAbsent(name(type, id), name -> new Follower(history, text, type, id, executor));
             follower.enter();
             if (isOver) follower.end();
             return follower;

@@ -1,7 +1,6 @@
 package dev.parvi.http.streams;
 
 import dev.parvi.entity.EntityType;
-import dev.parvi.http.admission.ReadQueue;
 import dev.parvi.http.streams.EntityHistory.PastEvent;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Duration;
@@ -34,7 +33,7 @@ final class Follower {
     private static final long UNKNOWN = -1;
 
     private final EntityHistory history;
-    private final ReadQueue reads;
+
     private final EventText text;
     private final EntityType<?, ?> type;
     private final String id;
@@ -51,16 +50,10 @@ final class Follower {
     /**
      * @param executor runs the work in the background
      */
-    Follower(
-            EntityHistory history,
-            ReadQueue reads,
-            EventText text,
-            EntityType<?, ?> type,
-            String id,
-            Executor executor) {
+    Follower(EntityHistory history, EventText text, EntityType<?, ?> type, String id, Executor executor) {
         this.executor = executor;
         this.history = history;
-        this.reads = reads;
+
         this.text = text;
         this.type = type;
         this.id = id;
@@ -84,10 +77,10 @@ final class Follower {
     }
 
     /** Returns the events after this revision as soon as there are any, or an empty list after the end. */
-    CompletableFuture<List<Frame>> next(long after) {
+    CompletableFuture<List<Frame>> next(long after, StreamReads reads) {
         synchronized (this) {
             if (isOver) return CompletableFuture.completedFuture(List.of());
-            if (head == UNKNOWN || after >= head) return await(after);
+            if (head == UNKNOWN || after >= head) return await(after, reads);
             var first = latest.peekFirst();
             // A stream that has the revision before a gap must not get the frame that reports the gap.
             if (first != null && after + (first.followsRemoved ? 0 : 1) >= first.revision)
@@ -98,19 +91,19 @@ final class Follower {
                     if (!missed.isEmpty()) return CompletableFuture.completedFuture(missed);
                     // All of them were deleted, so the next event comes after the head.
                     synchronized (this) {
-                        return await(Math.max(after, head));
+                        return await(Math.max(after, head), reads);
                     }
                 });
     }
 
-    private CompletableFuture<List<Frame>> await(long after) {
+    private CompletableFuture<List<Frame>> await(long after, StreamReads reads) {
         var signal = new CompletableFuture<Void>();
         waiting.add(signal);
         if (!isFollowing) {
             isFollowing = true;
             ask();
         }
-        return signal.thenCompose(woken -> next(after));
+        return signal.thenCompose(woken -> next(after, reads));
     }
 
     private List<Frame> behind(long after) {

@@ -22,6 +22,7 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -201,6 +202,23 @@ final class EventStreamsTest {
     }
 
     @Test
+    void a_long_chunk_ends_its_stream_while_another_one_is_not_read() {
+        var chunks = Source.repeat(ByteString.fromString("x".repeat(60_000)));
+        var stalled = streams.bounded(CALLER, chunks).runWith(Sink.queue(), system);
+        pull(stalled);
+
+        assertThat(pull(streams.bounded("bob", chunks).runWith(Sink.queue(), system)))
+                .isEmpty();
+
+        assertThat(pull(stalled)).hasSize(60_000);
+        stalled.cancel();
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                pull(streams.bounded("bob", chunks).take(1).runWith(Sink.queue(), system)))
+                        .hasSize(60_000));
+    }
+
+    @Test
     void a_leaving_node_ends_its_streams_with_a_reconnection_time() {
         history.drive("a", 1);
         var stream = open("a", 0);
@@ -300,7 +318,12 @@ final class EventStreamsTest {
 
     private EventStreams streams(StreamSettings settings) {
         return new EventStreams(
-                history, settings, EventStreamsTest::json, EventStreamsTest::quoted, system.dispatcher()::execute);
+                history,
+                settings,
+                100_000,
+                EventStreamsTest::json,
+                EventStreamsTest::quoted,
+                system.dispatcher()::execute);
     }
 
     private List<Long> revisions(SinkQueueWithCancel<ByteString> stream, int atLeast) {
