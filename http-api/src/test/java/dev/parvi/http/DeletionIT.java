@@ -36,8 +36,8 @@ final class DeletionIT {
             WalletState.getDefaultInstance(),
             WalletEvent.getDefaultInstance(),
             List.of());
-    private static final TestHttpServer SERVER =
-            new TestHttpServer(TestHttpServer.QUICK, List.of(WalletEntity.TYPE, PINNED, SILENT));
+    private static final TestHttpServer SERVER = new TestHttpServer(
+            "parvi.http { attempt-timeout = 25s, request-timeout = 25s }", List.of(WalletEntity.TYPE, PINNED, SILENT));
     private static int ids;
 
     private String path = "";
@@ -155,11 +155,15 @@ final class DeletionIT {
 
     @Test
     void a_lost_command_whose_entity_is_deleted_meanwhile_is_gone_and_not_unknown() {
-        deposit("k1");
-        SERVER.delete(path, "Idempotency-Key", "end");
-        SERVER.entities.nextDeliveries(Delivery.SILENT);
+        try (var server = new TestHttpServer(TestHttpServer.QUICK)) {
+            server.post(path + "/deposit", "{\"amount\":5}", "Idempotency-Key", "k1");
+            server.delete(path, "Idempotency-Key", "end");
+            server.entities.nextDeliveries(Delivery.SILENT);
 
-        assertThat(deposit("k2").statusCode()).isEqualTo(410);
+            var lost = server.post(path + "/deposit", "{\"amount\":5}", "Idempotency-Key", "k2");
+
+            assertThat(lost.statusCode()).isEqualTo(410);
+        }
     }
 
     @Test
