@@ -36,17 +36,22 @@ public final class FailureDetector {
 
     private static final int ROUNDS_FOR_ALL = 16;
 
+    /** Starved nodes wait for a silent node for this multiple of the tolerance. */
+    private static final int STARVED_PATIENCE = 4;
+
     private final long self;
     private final FailureTimes settings;
     private final StoreLink store;
     private final OwnWork work;
     private final Allowance pauses;
+    private final Starvation starvation = new Starvation();
     private final Set<Long> started = new HashSet<>();
 
     /** In the order of a ring that begins after this node. */
     private Map<Long, Peer> peers = Map.of();
 
     private ClusterView cluster = ClusterView.NONE;
+    private boolean areProcessorsShort;
     private long rounds;
     private long roundAt;
     private long runningAtRound;
@@ -142,11 +147,15 @@ public final class FailureDetector {
         var millis = running - runningAtRound;
         if (now - roundAt > settings.acceptablePause()) pauses.onFailing(now - roundAt);
         else pauses.onWorking(millis);
+        starvation.onRound(millis, now - roundAt - millis);
         roundAt = now;
         runningAtRound = running;
         adopt(current, running);
         store.onSilence(storeSilence, running);
         work.onChecked(checked, running);
+        // A node that is removed starts again, which costs the others the processor time that they lack.
+        areProcessorsShort = starvation.isStarved()
+                || 2 * nodesWith(peer -> peer.report.getIsStarved()).size() > peers.size() + 1;
         // If all nodes are slow, the cluster is busy, and would be busier with a node less.
         var blamesSlow = peers.size() == 1
                 || !nodesWith(peer -> !peer.link.isLate(running)).isEmpty();
@@ -183,14 +192,15 @@ public final class FailureDetector {
     }
 
     private boolean isExcused(Peer peer, long running) {
-        return peer.link.age(running) < START_MILLIS
-                && !(started.contains(peer.id) && started.contains(self))
-                && !peer.link.hasPortFailed();
+        var isStarting =
+                peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
+        var mayBeStarved = areProcessorsShort && peer.link.silence(running) < STARVED_PATIENCE * settings.tolerance();
+        return (isStarting || mayBeStarved) && !peer.link.hasPortFailed();
     }
 
     private void judgeWork(Peer peer, long millis, long now) {
         var running = running(now);
-        if (work.isRecovering(running)) peer.stuck.restore();
+        if (work.isRecovering(running) || areProcessorsShort) peer.stuck.restore();
         else if (!peer.isStuck(now)) peer.stuck.onWorking(millis);
         else if (work.outdoes(peer.report, peer.link.age(running) < START_MILLIS)) peer.stuck.onFailing(millis);
     }
@@ -247,6 +257,7 @@ public final class FailureDetector {
                 .setHasStarted(started.contains(self))
                 .addAllLate(nodesWith(peer -> peer.link.isLate(running)))
                 .setIsCalm(isCalm(running))
+                .setIsStarved(starvation.isStarved())
                 .setLagMillis(work.isStuck() ? work.lagMillis() : 0)
                 .setWorkPerSecond(work.isStuck() ? work.perSecond() : 0)
                 .setPeers(observed)

@@ -26,6 +26,8 @@ final class FailureDetectorTest {
     private List<Long> lateForWitness = List.of();
     private boolean hasUnreachable;
     private WorkState work = new WorkState(0, Cause.SLOW_STORE, true, false, false, 0);
+    private final Set<Long> starved = new HashSet<>();
+    private long roundMillis = ROUND_MILLIS;
     private long storeSilence;
     private long now;
 
@@ -68,6 +70,42 @@ final class FailureDetectorTest {
 
         assertThat(trouble()).isLessThanOrEqualTo(PeerLink.UNSTEADY);
         assertThat(report().getTroubleOrDefault(1, 0)).isGreaterThan(90);
+    }
+
+    @Test
+    void a_starved_node_waits_four_times_as_long_for_a_silent_one() {
+        roundMillis = 1_000;
+        silent.add(OBSERVED);
+
+        run(70_000);
+        assertThat(trouble()).isLessThanOrEqualTo(PeerLink.UNSTEADY);
+        run(25_000);
+        assertThat(trouble()).isEqualTo(Observations.BROKEN);
+    }
+
+    @Test
+    void a_node_waits_as_long_if_most_nodes_are_starved() {
+        starved.addAll(Set.of(2L, OBSERVED));
+        run(1_000);
+        silent.add(OBSERVED);
+
+        run(30_000);
+        assertThat(trouble()).isLessThanOrEqualTo(PeerLink.UNSTEADY);
+
+        starved.remove(2L);
+        run(10_000);
+        assertThat(trouble()).isEqualTo(Observations.BROKEN);
+    }
+
+    @Test
+    void starvation_does_not_excuse_a_port_that_refuses() {
+        roundMillis = 1_000;
+        silent.add(OBSERVED);
+        port = PortAnswer.REFUSED;
+
+        run(25_000);
+
+        assertThat(trouble()).isEqualTo(Observations.BROKEN);
     }
 
     @Test
@@ -218,7 +256,7 @@ final class FailureDetectorTest {
 
     private void run(long millis) {
         for (var end = now + millis; now < end; ) {
-            now += ROUND_MILLIS;
+            now += roundMillis;
             var view = new ClusterView(JudgementTest.members(3), Set.of(), hasUnreachable);
             var probes = detector.advance(view, OptionalLong.of(storeSilence), work, now);
             for (var node : probes.receivers()) {
@@ -235,6 +273,7 @@ final class FailureDetectorTest {
         return DelayReport.newBuilder()
                 .setObserver(node)
                 .setHasStarted(true)
+                .setIsStarved(starved.contains(node))
                 .addAllLate(lateForWitness)
                 .setPeers(JudgementTest.from(node).setLacksStore(withoutStore.contains(node)))
                 .build();

@@ -52,7 +52,7 @@ final class SickMachine {
     }
 
     void pause(long millis) {
-        pausedUntil = loop.now() + millis;
+        pausedUntil = Math.max(pausedUntil, loop.now() + millis);
     }
 
     boolean isPaused() {

@@ -432,6 +432,20 @@ final class StayingUpTest {
         });
     }
 
+    /** One after the other, the nodes need long for a collection of their garbage. */
+    @Test
+    void nodes_that_starve_together_stay_although_their_answers_take_long() {
+        SickCluster.run(3, 1, cluster -> {
+            for (var machine : cluster.machines)
+                cluster.alternate(1_000, () -> machine.pause(1_000), 100 + 30 * machine.number, () -> {});
+            for (var turn = 0; turn < 6; turn++) {
+                cluster.machine(turn % 3).pause(28_000);
+                cluster.loop.sleep(40_000);
+            }
+            assertThat(cluster.lost).isEmpty();
+        });
+    }
+
     @Test
     void a_cluster_that_is_slow_as_a_whole_loses_no_node() {
         SickCluster.run(3, 1, cluster -> {
