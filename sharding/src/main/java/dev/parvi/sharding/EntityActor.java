@@ -63,6 +63,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private static final Duration EVICTED_WATCH_PAUSE = Duration.ofSeconds(2);
 
+    /** An entity that is never idle would keep its memory, and the loads that wait for that memory. */
+    private static final long EVICTED_BUSY_NANOS = Duration.ofSeconds(2).toNanos();
+
     private final NodeEntities node;
     private final String type;
     private final String id;
@@ -83,6 +86,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private End end = End.FAILED;
     private boolean isStopping;
     private boolean isEvicted;
+    private long evictedNanos;
     private boolean hasLeftCache;
     /** Whether the recovery has left out events, because the code was quarantined. */
     private boolean hasSkippedReplay;
@@ -155,7 +159,14 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             if (!mailbox.isAbandoned()) throw new IllegalStateException(persistenceId + " failed", failure);
         }
         if (mailbox.isAbandoned()) getContext().stop(getSelf());
-        else if (isEvicted && !hasLeftCache && commands.isIdle()) leaveCache();
+        else if (isEvicted
+                && !hasLeftCache
+                && (commands.isIdle() || System.nanoTime() - evictedNanos > EVICTED_BUSY_NANOS)) leaveCache();
+    }
+
+    private void onEvicted() {
+        isEvicted = true;
+        evictedNanos = System.nanoTime();
     }
 
     /** A stop refuses the commands that wait for a look-up. They would load the entity again, and never get further while it is evicted at once. */
@@ -292,7 +303,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         else if (message instanceof HeadWatch watch) onWatch(watch);
         else if (message instanceof EntityCommands.Callback callback) onCallback(callback);
         else if (message instanceof EntityStop) onStop();
-        else if (message instanceof LiveEntity.Evict) isEvicted = true;
+        else if (message instanceof LiveEntity.Evict) onEvicted();
         else if (message instanceof SaveSnapshotSuccess) purge.onSnapshotEnded();
         else if (message instanceof SaveSnapshotFailure failure) onSnapshotFailure(failure);
         else if (message instanceof Quarantine.End || message instanceof LiveEntity.Drop) passivate();

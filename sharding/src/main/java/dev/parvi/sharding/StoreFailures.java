@@ -19,7 +19,13 @@ final class StoreFailures {
                 || cause instanceof OutcomeUnknown
                 || cause instanceof TimeoutException
                 || cause instanceof CircuitBreakerOpenException
-                || cause instanceof RecoveryTimedOut;
+                || cause instanceof RecoveryTimedOut
+                || isOutOfMemory(cause);
+    }
+
+    /** Scala wraps an error that ends a future. */
+    private static boolean isOutOfMemory(Throwable cause) {
+        return cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError;
     }
 
     /** Returns the message of the failure, for operators. */

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 final class PacedReplay {
     /** More than there are between two snapshots by default, so most loads need one read. */
-    static final int FIRST_PAGE = 128;
+    private static final int FIRST_PAGE = 128;
 
     /** The decoded record and its envelopes. */
     private static final int EVENT_OVERHEAD_BYTES = 512;
@@ -62,7 +62,9 @@ final class PacedReplay {
         });
     }
 
+    /** The lengths of events are not known before they are read. Those beyond a full page are read again. */
     private void add(StoredEvent event) {
+        if (bytes > FeedPage.BYTES_MAX) return;
         events++;
         bytes += event.record().size() + EVENT_OVERHEAD_BYTES;
         next = event.revision() + 1;

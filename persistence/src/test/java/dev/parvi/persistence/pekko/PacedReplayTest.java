@@ -27,7 +27,7 @@ final class PacedReplayTest {
         var applied = new CompletableFuture<Void>();
 
         var replayed = replay(() -> applied).run(1, 400, Long.MAX_VALUE);
-        assertThat(revisions).hasSize(PacedReplay.FIRST_PAGE + 41);
+        assertThat(revisions).hasSize(42 + 41);
         assertThat(replayed).isNotDone();
 
         applied.complete(null);

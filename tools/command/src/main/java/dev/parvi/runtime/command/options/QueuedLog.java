@@ -39,6 +39,7 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
     private static final Duration FLUSH_CHECKED_EVERY = Duration.ofMillis(5);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+    private static final byte[] LINE_END = {'\n'};
     private static final String SAVED = ".log";
 
     private final Layout<ILoggingEvent> layout;
@@ -165,6 +166,7 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** Runs on the thread of the queue. */
     private final class LineWriter extends UnsynchronizedAppenderBase<Line> {
         private long reportedDrops;
+        private boolean mayBeInLine;
 
         @Override
         protected void append(Line line) {
@@ -183,10 +185,13 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
             waiting.decrementAndGet();
         }
 
-        /** Fails if the reader has ended, or the disk is full. */
+        /** Fails if the reader has ended, or the disk is full. A part of the line may be written then. */
         private boolean tryWrite(Line line) {
             try {
+                if (mayBeInLine) output.write(LINE_END);
+                mayBeInLine = true;
                 output.write(line.text);
+                mayBeInLine = false;
                 return true;
             } catch (IOException failure) {
                 return false;

@@ -73,10 +73,14 @@ final class QueuedLogTest {
     @Test
     void a_kept_line_is_written_again_after_the_output_has_failed() {
         var isFull = new AtomicBoolean(true);
+        var hasLastBytes = new AtomicBoolean(true);
         var log = start(new FilterOutputStream(pipe) {
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
-                if (isFull.get()) throw new IOException("No space left on device");
+                if (isFull.get()) {
+                    if (hasLastBytes.getAndSet(false)) out.write(bytes, from, 3);
+                    throw new IOException("No space left on device");
+                }
                 out.write(bytes, from, length);
             }
         });
@@ -87,7 +91,7 @@ final class QueuedLogTest {
 
         isFull.set(false);
         await().atMost(WAIT_MAX).until(() -> log.backlog().kept() == 0);
-        assertThat(pipe.lines()).containsExactly("audit");
+        assertThat(pipe.lines()).containsExactly("oth", "audit");
     }
 
     @Test
