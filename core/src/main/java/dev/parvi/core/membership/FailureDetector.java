@@ -147,7 +147,7 @@ public final class FailureDetector {
         var millis = running - runningAtRound;
         if (now - roundAt > settings.acceptablePause()) pauses.onFailing(now - roundAt);
         else pauses.onWorking(millis);
-        starvation.onRound(millis, now - roundAt - millis);
+        starvation.onRound(now - roundAt);
         roundAt = now;
         runningAtRound = running;
         adopt(current, running);

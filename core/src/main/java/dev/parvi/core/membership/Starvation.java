@@ -5,15 +5,20 @@ package dev.parvi.core.membership;
  * as a round does. So answers take much longer than rounds, although all links and nodes work.
  */
 final class Starvation {
+    /** Rounds of a busy node take up to 300 ms on average. From 400 ms on, answers take longer than the acceptable pause. */
+    private static final long PUNCTUAL_MILLIS = FailureDetector.ROUND_MILLIS + 75;
+
+    /** A single long pause is no starvation, so it counts only as much as a short one. */
+    private static final long COUNTED_MILLIS_MAX = 1_000;
+
     private static final long LOST_MILLIS_MAX = 8_000;
     private static final int STARVED_PERCENT = 20;
 
     private final Allowance lost = new Allowance(LOST_MILLIS_MAX);
 
-    /** A single long pause is no starvation, so it counts only as much as a short one. */
-    void onRound(long runningMillis, long lostMillis) {
-        if (lostMillis > 0) lost.onFailing(Math.min(lostMillis, 2 * runningMillis));
-        else lost.onWorking(runningMillis);
+    void onRound(long millis) {
+        if (millis > PUNCTUAL_MILLIS) lost.onFailing(Math.min(millis - PUNCTUAL_MILLIS, COUNTED_MILLIS_MAX));
+        else lost.onWorking(millis);
     }
 
     boolean isStarved() {
