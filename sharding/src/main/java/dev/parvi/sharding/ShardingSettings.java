@@ -2,7 +2,7 @@ package dev.parvi.sharding;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.parvi.core.store.HeapSettings;
+import dev.parvi.core.settings.HeapSettings;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
 import java.time.Duration;

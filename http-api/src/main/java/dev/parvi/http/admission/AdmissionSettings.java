@@ -1,7 +1,7 @@
 package dev.parvi.http.admission;
 
 import com.typesafe.config.Config;
-import dev.parvi.core.store.HeapSettings;
+import dev.parvi.core.settings.HeapSettings;
 import java.time.Duration;
 
 /**

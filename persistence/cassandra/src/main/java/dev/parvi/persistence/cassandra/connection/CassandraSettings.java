@@ -3,7 +3,7 @@ package dev.parvi.persistence.cassandra.connection;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.parvi.core.store.HeapSettings;
+import dev.parvi.core.settings.HeapSettings;
 import dev.parvi.persistence.SettingsSection;
 import dev.parvi.protobuf.text.SavedText;
 import java.io.File;

@@ -1,4 +1,4 @@
-package dev.parvi.core.store;
+package dev.parvi.core.settings;
 
 import com.typesafe.config.Config;
 
