@@ -36,9 +36,6 @@ public final class FailureDetector {
 
     private static final int ROUNDS_FOR_ALL = 16;
 
-    /** Starved nodes wait for a silent node for this multiple of the tolerance. */
-    private static final int STARVED_PATIENCE = 4;
-
     private final long self;
     private final FailureTimes settings;
     private final StoreLink store;
@@ -194,7 +191,9 @@ public final class FailureDetector {
     private boolean isExcused(Peer peer, long running) {
         var isStarting =
                 peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
-        var mayBeStarved = areProcessorsShort && peer.link.silence(running) < STARVED_PATIENCE * settings.tolerance();
+        // A starved node answers now and then. Nodes are also busy because another has frozen, so a long silence still
+        // counts.
+        var mayBeStarved = areProcessorsShort && peer.link.silence(running) < settings.tolerance();
         return (isStarting || mayBeStarved) && !peer.link.hasPortFailed();
     }
 

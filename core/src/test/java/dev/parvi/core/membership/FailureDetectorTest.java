@@ -73,13 +73,13 @@ final class FailureDetectorTest {
     }
 
     @Test
-    void a_starved_node_waits_four_times_as_long_for_a_silent_one() {
+    void a_starved_node_waits_twice_as_long_for_a_silent_one() {
         roundMillis = 1_000;
         silent.add(OBSERVED);
 
-        run(70_000);
+        run(17_000);
         assertThat(trouble()).isLessThanOrEqualTo(PeerLink.UNSTEADY);
-        run(25_000);
+        run(22_000);
         assertThat(trouble()).isEqualTo(Observations.BROKEN);
     }
 
@@ -89,10 +89,8 @@ final class FailureDetectorTest {
         run(1_000);
         silent.add(OBSERVED);
 
-        run(30_000);
+        run(8_750);
         assertThat(trouble()).isLessThanOrEqualTo(PeerLink.UNSTEADY);
-
-        starved.remove(2L);
         run(10_000);
         assertThat(trouble()).isEqualTo(Observations.BROKEN);
     }

@@ -439,7 +439,7 @@ final class StayingUpTest {
             for (var machine : cluster.machines)
                 cluster.alternate(1_000, () -> machine.pause(1_000), 100 + 30 * machine.number, () -> {});
             for (var turn = 0; turn < 6; turn++) {
-                cluster.machine(turn % 3).pause(28_000);
+                cluster.machine(turn % 3).pause(22_000);
                 cluster.loop.sleep(40_000);
             }
             assertThat(cluster.lost).isEmpty();
