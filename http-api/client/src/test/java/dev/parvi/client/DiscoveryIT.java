@@ -188,7 +188,10 @@ class DiscoveryIT {
                     var pod = pod(2)) {
                 if (subject.startsWith("dns")) assertThat(answeringPod(parvi)).isEqualTo(2);
                 else {
-                    assertThatThrownBy(() -> answeringPod(parvi)).isInstanceOf(NotServingException.class);
+                    // If the time of a call ends during a handshake, its outcome is unknown.
+                    await().atMost(Duration.ofMinutes(1))
+                            .untilAsserted(() -> assertThatThrownBy(() -> answeringPod(parvi))
+                                    .isInstanceOf(NotServingException.class));
                     assertThat(pod.received()).isEmpty();
                 }
             }
