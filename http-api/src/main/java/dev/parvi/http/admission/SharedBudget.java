@@ -19,11 +19,7 @@ public final class SharedBudget {
         this.max = max;
     }
 
-    public synchronized long taken() {
-        return taken;
-    }
-
-    public synchronized boolean hasRoom(Object caller, long more) {
+    private boolean hasRoom(Object caller, long more) {
         return taken + more <= max && held.getOrDefault(caller, 0L) / HELD_PER_FREE < max - taken;
     }
 
@@ -45,17 +41,10 @@ public final class SharedBudget {
         public boolean tryGrow(long more) {
             synchronized (SharedBudget.this) {
                 if (isReleased || (taken > size && !hasRoom(caller, more))) return false;
-                grow(more);
-                return true;
-            }
-        }
-
-        /** Grows in any case, for a request that was accepted after {@link #hasRoom}. */
-        public void grow(long more) {
-            synchronized (SharedBudget.this) {
                 taken += more;
                 size += more;
                 held.merge(caller, more, Long::sum);
+                return true;
             }
         }
 

@@ -41,7 +41,7 @@ public final class EventStreams {
     private final EventText text;
     private final Executor executor;
     private final Map<String, Follower> followers = new HashMap<>();
-    private final SharedBudget places;
+    private final StreamPlaces places;
     private final SharedBudget unsent;
     private final ReadQueue queue;
     private volatile boolean isOver;
@@ -60,7 +60,7 @@ public final class EventStreams {
             Function<String, byte[]> quoted,
             Executor executor) {
         this.executor = executor;
-        this.places = new SharedBudget(settings.streamsMax());
+        this.places = new StreamPlaces(settings.streamsMax());
         this.unsent = new SharedBudget(unsentBytesMax);
         this.queue = new ReadQueue(executor);
         this.history = history;
@@ -122,12 +122,12 @@ public final class EventStreams {
 
     /** Returns whether the node accepts another stream of this caller. */
     public boolean hasCapacity(Object caller) {
-        return !isOver && places.hasRoom(caller, 1);
+        return !isOver && places.hasRoom(caller);
     }
 
     /** Returns the number of open streams. */
-    long open() {
-        return places.taken();
+    int open() {
+        return places.size();
     }
 
     /** Streams the existing events, then new ones. */
@@ -213,13 +213,14 @@ public final class EventStreams {
 
     private Source<ByteString, NotUsed> counted(Object caller, Opening opening) {
         return Source.lazySource(() -> {
-                    var place = places.part(caller);
-                    place.grow(1);
+                    var displaced = KillSwitches.shared("stream");
+                    Runnable displace = displaced::shutdown;
+                    places.enter(caller, displace);
                     var opened = opening.open();
-                    return opened.frames.watchTermination((nothing, done) -> {
+                    return opened.frames.via(displaced.flow()).watchTermination((nothing, done) -> {
                         done.whenCompleteAsync(
                                 (end, failure) -> {
-                                    place.release();
+                                    places.leave(caller, displace);
                                     opened.onEnd.run();
                                 },
                                 Runnable::run);

@@ -188,17 +188,25 @@ final class EventStreamsTest {
     }
 
     @Test
-    void one_caller_leaves_streams_for_the_others() {
-        var many = streams(new StreamSettings(90, Duration.ofSeconds(30), Duration.ofMillis(5), 100));
-        while (many.hasCapacity(CALLER)) {
-            var before = many.open();
-            pull(many.follow(CALLER, query("a", 0)).runWith(Sink.queue(), system));
-            await().pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> many.open() > before);
-        }
-        assertThat(many.open()).isEqualTo(80);
-        assertThat(many.hasCapacity("bob")).isTrue();
+    void a_caller_with_all_streams_loses_its_oldest_to_another() {
+        var oldest = open("a", 0);
+        pull(oldest);
+        await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 1);
+        var newest = open("b", 0);
+        pull(newest);
+        await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 2);
+        assertThat(streams.hasCapacity("bob")).isTrue();
+
+        var other = streams.follow("bob", query("b", 0)).runWith(Sink.queue(), system);
+        pull(other);
+
+        assertThat(pull(oldest)).startsWith("retry:");
+        assertThat(pull(oldest)).isEmpty();
+        history.drive("b", 1);
+        assertThat(revisions(newest, 1)).containsExactly(1L);
+        assertThat(revisions(other, 1)).containsExactly(1L);
+        assertThat(streams.open()).isEqualTo(2);
+        assertThat(List.of(CALLER, "bob", "carol")).noneMatch(streams::hasCapacity);
     }
 
     @Test
