@@ -190,12 +190,22 @@ final class QueuedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
             try {
                 if (mayBeInLine) output.write(LINE_END);
                 mayBeInLine = true;
-                output.write(line.text);
+                if (line.file == null) output.write(line.text);
+                else writeEachLine(line.text);
                 mayBeInLine = false;
                 return true;
             } catch (IOException failure) {
                 return false;
             }
+        }
+
+        /** A pipe keeps only short writes together, and standard error may use the same pipe. */
+        private void writeEachLine(byte[] text) throws IOException {
+            for (int from = 0, to = 1; to <= text.length; to++)
+                if (text[to - 1] == '\n' || to == text.length) {
+                    output.write(text, from, to - from);
+                    from = to;
+                }
         }
 
         private void forget(Line line) {

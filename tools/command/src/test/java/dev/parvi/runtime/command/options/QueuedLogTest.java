@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,11 +38,13 @@ final class QueuedLogTest {
     /** An output that blocks until it is read. */
     private static final class Pipe extends ByteArrayOutputStream {
         final CompletableFuture<Void> read = new CompletableFuture<>();
+        final AtomicInteger writes = new AtomicInteger();
 
         @Override
         @SuppressWarnings("UnsynchronizedOverridesSynchronized")
         public void write(byte[] bytes, int from, int length) {
             read.join();
+            writes.incrementAndGet();
             super.write(bytes, from, length);
         }
 
@@ -110,6 +113,7 @@ final class QueuedLogTest {
         await().atMost(WAIT_MAX).until(next::flush);
 
         assertThat(nextPipe.lines()).containsExactly("audit 1", "audit 2");
+        assertThat(nextPipe.writes).as("other output cannot split a line").hasValue(2);
         assertThat(folder).isEmptyDirectory();
     }
 
