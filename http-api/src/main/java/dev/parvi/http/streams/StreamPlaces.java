@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/** The open streams of a node. One caller may have them all, but then loses its oldest to each caller that has fewer. Thread-safe. */
+/** The open streams of a node. One caller may have them all, but then loses its oldest to a caller with at least two fewer. Thread-safe. */
 final class StreamPlaces {
     private final int max;
     /** For each stream, the action that ends it. */
