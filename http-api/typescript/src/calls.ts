@@ -1,9 +1,9 @@
 import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
 
-const TIMEOUT_MILLIS = 30_000;
+export const TIMEOUT_MILLIS = 30_000;
 /** A node responds within ten seconds, unless the request names another time. */
-const ATTEMPT_SECONDS = 10;
-const TRAVEL_MILLIS = 2_000;
+export const ATTEMPT_SECONDS = 10;
+export const TRAVEL_MILLIS = 2_000;
 
 /** The command may have been executed. Send it again with this key to find out. */
 export class OutcomeUnknownError extends Error {

@@ -1,8 +1,10 @@
 import createClient, { type Client } from "openapi-fetch";
+import { type Batch, sendBatch } from "./batch.js";
 import { send } from "./calls.js";
 import { Live } from "./live.js";
 import { Nodes, type Options } from "./nodes.js";
 
+export type { Batch, BatchCall, BatchOutcome } from "./batch.js";
 export { OutcomeUnknownError, newKey } from "./calls.js";
 export type { Live, Update } from "./live.js";
 export type { Options, Problem } from "./nodes.js";
@@ -11,12 +13,12 @@ export type { Options, Problem } from "./nodes.js";
 const BASE = "http://parvi.invalid";
 
 /** Returns a client for the `paths` that openapi-typescript has generated from the document of a service. */
-export function connect<Paths extends object>(options: Options): Client<Paths> & { live: Live } {
+export function connect<Paths extends object>(options: Options): Client<Paths> & { live: Live; batch: Batch<Paths> } {
   const nodes = new Nodes(options);
   const fetch = (request: Request) => send(nodes, request.url.slice(BASE.length), request);
   const client = createClient<Paths>({ baseUrl: BASE, fetch });
   client.use({ onRequest: ({ request, schemaPath }) => withPath(request, schemaPath) });
-  return { ...client, live: new Live(nodes) };
+  return { ...client, live: new Live(nodes), batch: sendBatch.bind(null, nodes) as unknown as Batch<Paths> };
 }
 
 /**

@@ -7,6 +7,7 @@ import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.threads.ThreadRole;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One call of an entity's code on one version, with the checks of its request, its events and its reply. It changes nothing. */
@@ -16,7 +17,8 @@ record CheckedCall<S extends Message, E extends Message>(Version<S, E> version, 
         var early = earlyOutcome(false);
         if (early != null) return early;
         try (var ignored = ContextLoader.of(version.entity().getClass())) {
-            return decide().fold(
+            return ((Effect<?>) decide())
+                    .fold(
                             persist -> {
                                 throw new IllegalStateException("a query stores nothing");
                             },
@@ -62,14 +64,23 @@ record CheckedCall<S extends Message, E extends Message>(Version<S, E> version, 
     }
 
     /** Calls the entity's code, which may throw any exception. */
-    Effect<?> decide() {
-        var context =
-                new CommandContext(version.id(), version.shownRevision(), command.principal(), now, command.roles());
+    NoteEffect<?> decide() {
+        var context = new CommandContext(
+                version.id(),
+                version.shownRevision(),
+                command.principal(),
+                now,
+                command.roles(),
+                Optional.ofNullable(version.memory()));
         CommandContext.forgetReads();
         if (command.request() instanceof InnerQuery)
             return InnerQueries.answer(command, version.state(), inner -> version.answer(inner, now));
         try (var marked = ThreadRole.ENTITY.enter()) {
-            return version.entity().decide(command.method(), version.state(), command.request(), context);
+            var entity = version.entity();
+            if (Alarms.isCommand(command)) return entity.decideAlarm(version.state(), context);
+            return entity.type().isNote(command.method())
+                    ? entity.decideNote(command.method(), version.state(), command.request(), context)
+                    : entity.decide(command.method(), version.state(), command.request(), context);
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.Message;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The context of a command, for decisions that depend on it. Event methods do not get a context, because a replay must not depend on the
@@ -20,14 +22,27 @@ import java.util.List;
  * @param principal the principal on whose behalf the command runs; empty if the caller is not authenticated
  * @param time the wall-clock time of the node when the command reached its entity. It may be earlier than that of the previous command
  * @param roles those with which the principal has signed in; empty for consumers and timers
+ * @param memory what the last note has remembered. The generated method {@code memory(context)} returns it with its type
  */
-public record CommandContext(String entityId, long revision, String principal, Instant time, List<String> roles) {
-    /** Present on threads whose code has read the time or the principal since {@link #forgetReads}. */
+public record CommandContext(
+        String entityId, long revision, String principal, Instant time, List<String> roles, Optional<Message> memory) {
+    /** Present on threads whose code has read the time, the principal or the memory since {@link #forgetReads}. */
     private static final ThreadLocal<Boolean> READ = new ThreadLocal<>();
 
     /** Creates the context of a caller without roles. */
     public CommandContext(String entityId, long revision, String principal, Instant time) {
         this(entityId, revision, principal, time, List.of());
+    }
+
+    /** Creates the context of an entity without memory. */
+    public CommandContext(String entityId, long revision, String principal, Instant time, List<String> roles) {
+        this(entityId, revision, principal, time, roles, Optional.empty());
+    }
+
+    @Override
+    public Optional<Message> memory() {
+        READ.set(true);
+        return memory;
     }
 
     @Override
@@ -52,7 +67,7 @@ public record CommandContext(String entityId, long revision, String principal, I
         READ.remove();
     }
 
-    /** Returns whether the current thread has read the time or the principal of any context since {@link #forgetReads}. */
+    /** Returns whether the current thread has read the time, the principal or the memory of any context since {@link #forgetReads}. */
     static boolean wasRead() {
         return READ.get() != null;
     }

@@ -9,6 +9,7 @@ import dev.parvi.entity.util.Generations;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.NextAlarm;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.Tombstone;
@@ -19,6 +20,9 @@ import java.util.function.Function;
 
 /** Decides one command that has no earlier outcome, and creates the records of its events. The pipeline changes only after all checks have passed. */
 final class CommandExecution<S extends Message, E extends Message> {
+    /** In binary form. Memory is for the latest values, and the cache of entities counts it. */
+    private static final int MEMORY_BYTES_MAX = 64 << 10;
+
     private final CommandPipeline<S, E> pipeline;
     private final Version<S, E> before;
     private final EntityType<S, E> type;
@@ -41,8 +45,15 @@ final class CommandExecution<S extends Message, E extends Message> {
         if (early != null) return new Decision.Answer(early);
         if (command.method().isDeletion()) return delete();
         if (OwnEvents.isCommand(command)) return appendOwn();
+        if (Alarms.isCommand(command)
+                && Alarms.timeIn(type, before.state()).map(now::isBefore).orElse(true))
+            return new Decision.Answer(
+                    new CommandOutcome.Completed(before.shownRevision(), nextAlarm(before.state()), false));
         try (var ignored = ContextLoader.of(before.entity().getClass())) {
-            return execute(call.decide());
+            return switch (call.decide()) {
+                case Effect<?> effect -> execute(effect);
+                case NoteEffect.Remember<?> note -> remember(note);
+            };
         } catch (Throwable failure) {
             // The events are already applied, but will not be stored.
             if (pipeline.version() != before) throw new IllegalStateException("memory is ahead of the store", failure);
@@ -50,10 +61,38 @@ final class CommandExecution<S extends Message, E extends Message> {
         }
     }
 
+    /** If the events are not stored, the owner discards the pipeline, and the memory with it. */
+    private Decision remember(NoteEffect.Remember<?> note) {
+        var bytes = note.memory().getSerializedSize();
+        if (bytes > MEMORY_BYTES_MAX)
+            return new Decision.Answer(Rejection.of(
+                    Rejection.Code.ENTITY_FAILED,
+                    command.method().name() + " failed: the memory has " + bytes + " bytes, but at most "
+                            + MEMORY_BYTES_MAX + " are allowed"));
+        var decision = execute(note.effect());
+        if (decision instanceof Decision.Answer(Rejection _)) return decision;
+        if (pipeline.revision() == 0 || pipeline.isExpired())
+            return new Decision.Answer(Rejection.of(
+                    Rejection.Code.FAILED_PRECONDITION,
+                    "an entity without events has no memory: "
+                            + command.method().name() + " must store an event first"));
+        pipeline.setMemory(note.memory());
+        return decision;
+    }
+
+    private NextAlarm nextAlarm(S state) {
+        return NextAlarm.newBuilder()
+                .setMillis(Alarms.millisIn(type, state))
+                .setCode(pipeline.alarmCode())
+                .build();
+    }
+
     private <R extends Message> Decision execute(Effect<R> effect) {
         return effect.fold(
                 persist -> append(persist),
-                reply -> new Decision.Answer(call.completed(reply)),
+                reply -> Alarms.isCommand(command)
+                        ? append(new Effect.Persist<>(List.of(), any -> reply.message()))
+                        : new Decision.Answer(call.completed(reply)),
                 reject -> new Decision.Answer(reject.rejection()));
     }
 
@@ -77,8 +116,13 @@ final class CommandExecution<S extends Message, E extends Message> {
             next = before.entity().apply(next, event);
         }
         Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
-        if (reply instanceof Empty) reply = command.method().reply();
-        var rejection = call.rejectionOfReply(reply);
+        if (reply instanceof Empty)
+            reply = Alarms.isCommand(command)
+                    ? nextAlarm(next)
+                    : command.method().reply();
+        var rejection = Alarms.isCommand(command)
+                ? Alarms.rejectionOf(type, before.state(), next)
+                : call.rejectionOfReply(reply);
         if (rejection != null) return new Decision.Answer(rejection);
         if (events.isEmpty())
             return new Decision.Answer(new CommandOutcome.Completed(before.shownRevision(), reply, false));
@@ -112,6 +156,7 @@ final class CommandExecution<S extends Message, E extends Message> {
         var builders = records(name, events);
         var last = builders.get(events.size() - 1);
         if (outcome != null) last.setOutcome(outcome);
+        if (type.alarm().isPresent()) last.setAlarmMillis(Alarms.change(type, before.state(), next));
         // The principal may be what is erased. A retry is recognised by its digest.
         if (forgets && outcome != null) last.setOutcome(OutcomeRecords.in(last.build()));
         if (forgets) last.setForgotten(after).clearPrincipal();
@@ -156,8 +201,14 @@ final class CommandExecution<S extends Message, E extends Message> {
     private List<EventRecord.Builder> records(String type, List<? extends Message> events) {
         var records = new ArrayList<EventRecord.Builder>(events.size());
         for (var event : events) records.add(record(type, event));
-        if (pipeline.namesEvents()) records.forEach(new EventNames(command)::addTo);
+        if (pipeline.namesEvents()) records.forEach(new EventNames(cause())::addTo);
         return records;
+    }
+
+    private EntityCommand cause() {
+        return Alarms.isCommand(command)
+                ? Alarms.named(command, Alarms.timeIn(type, before.state()).orElseThrow())
+                : command;
     }
 
     private EventRecord.Builder record(String type, Message event) {
@@ -170,6 +221,7 @@ final class CommandExecution<S extends Message, E extends Message> {
                 .setTrace(command.trace())
                 .setGeneration(pipeline.nextGeneration())
                 .setShortKeys(!this.type.isProcess())
+                .setAlarmCode(pipeline.alarmCode())
                 .setForgotten(pipeline.forgotten());
     }
 }

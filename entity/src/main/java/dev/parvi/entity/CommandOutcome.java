@@ -21,7 +21,7 @@ public sealed interface CommandOutcome permits CommandOutcome.Completed, Rejecti
      *
      * @param revision the entity's revision after the command; for a query, the revision that it read
      * @param replayed true if this is the stored outcome of an earlier attempt with the same idempotency key
-     * @param dependsOnContext true if the reply to a query depends on the time or the principal, so that it may differ at the same revision
+     * @param dependsOnContext true if the reply to a query depends on the time, the principal or the memory, so that it may differ at the same revision
      */
     record Completed(long revision, Message reply, boolean replayed, boolean dependsOnContext)
             implements CommandOutcome {

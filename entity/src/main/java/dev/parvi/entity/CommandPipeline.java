@@ -46,6 +46,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private final OutcomeWindow outcomes;
     private Version<S, E> version;
     private long storeGeneration;
+    private int alarmCode;
     private BooleanSupplier namesEvents = () -> true;
 
     /** Null unless the type has retention, or had it when the events were stored. */
@@ -68,6 +69,20 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Sets the generation of the store, which new events get. It is 0 otherwise. */
     public void useGeneration(long generation) {
         storeGeneration = generation;
+    }
+
+    /** Sets what identifies the code of a type with an alarm, which new events get. Without it, each event counts as a change of the alarm. */
+    public void useAlarmCode(int code) {
+        alarmCode = code;
+    }
+
+    int alarmCode() {
+        return alarmCode;
+    }
+
+    /** Replaces the memory. Null stands for its loss. */
+    public void setMemory(@Nullable Message memory) {
+        version = version.withMemory(memory);
     }
 
     /** Names new events only while the condition holds, so that tests can store events without a name. By default, it always holds. */
@@ -125,6 +140,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (checkpoints != null) {
             checkpoints.onEvent(event, eventRevision);
             if (OwnEvents.forgets(event, eventRevision) || OwnEvents.isOwn(event)) outcomes.forgetAll();
+            if (OwnEvents.forgets(event, eventRevision)) setMemory(null);
         }
         if (event.hasOutcome()) outcomes.add(OutcomeRecords.in(event));
     }
@@ -276,6 +292,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
      * @param state the initial state, if the entity is deleted
      * @param replyBytesMax the maximum size of a reply in binary form
      * @param generation that of the last event
+     * @param memory what the last note has remembered, or null
      * @hidden
      */
     public record Version<S extends Message, E extends Message>(
@@ -285,11 +302,12 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             S state,
             boolean isDeleted,
             int replyBytesMax,
-            long generation) {
+            long generation,
+            @Nullable Message memory) {
 
         /** Creates a version in a store that was never restored. */
         public Version(Entity<S, E> entity, String id, long revision, S state, boolean isDeleted, int replyBytesMax) {
-            this(entity, id, revision, state, isDeleted, replyBytesMax, 0);
+            this(entity, id, revision, state, isDeleted, replyBytesMax, 0, null);
         }
         /** Creates a version with the default limit for replies. */
         public Version(Entity<S, E> entity, String id, long revision, S state, boolean isDeleted) {
@@ -307,7 +325,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         }
 
         Version<S, E> next(S nextState, long nextRevision, long nextGeneration) {
-            return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax, nextGeneration);
+            return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax, nextGeneration, memory);
+        }
+
+        Version<S, E> withMemory(@Nullable Message other) {
+            return new Version<>(entity, id, revision, state, isDeleted, replyBytesMax, generation, other);
         }
 
         Version<S, E> deleted(long tombstoneRevision, long tombstoneGeneration) {
@@ -318,7 +340,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                     entity.type().initialState(),
                     true,
                     replyBytesMax,
-                    tombstoneGeneration);
+                    tombstoneGeneration,
+                    null);
         }
     }
 

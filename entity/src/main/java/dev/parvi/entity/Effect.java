@@ -16,7 +16,7 @@ import java.util.function.Function;
  *
  * @param <R> the reply message
  */
-public sealed interface Effect<R extends Message> permits ReadEffect, Effect.Persist {
+public sealed interface Effect<R extends Message> extends NoteEffect<R> permits ReadEffect, Effect.Persist {
 
     /** Calls the function for the type of this effect and returns its result. */
     <T> T fold(

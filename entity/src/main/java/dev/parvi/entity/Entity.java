@@ -30,6 +30,16 @@ public abstract class Entity<S extends Message, E extends Message> {
     /** Calls the entity's method for this rpc. */
     protected abstract Effect<?> decide(EntityType.Method method, S state, Message request, CommandContext context);
 
+    /** Calls the entity's method for this note. */
+    protected NoteEffect<?> decideNote(EntityType.Method method, S state, Message request, CommandContext context) {
+        return decide(method, state, request, context);
+    }
+
+    /** Calls the entity's method for its alarm. */
+    protected Effect<?> decideAlarm(S state, CommandContext context) {
+        throw new UnsupportedOperationException(type() + " has no alarm");
+    }
+
     /** Calls the entity's method for this event. Throws if this release does not know the event. */
     protected abstract S apply(S state, E event);
 

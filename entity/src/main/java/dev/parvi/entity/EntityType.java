@@ -1,6 +1,7 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -10,6 +11,7 @@ import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.InnerAnswer;
 import dev.parvi.protobuf.InnerQuery;
+import dev.parvi.protobuf.NextAlarm;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInterest;
@@ -19,6 +21,7 @@ import dev.parvi.protobuf.ProcessReport;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.ProcessWrite;
+import dev.parvi.protobuf.schema.AlarmField;
 import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.ProcessService;
@@ -44,6 +47,11 @@ public final class EntityType<S extends Message, E extends Message> {
     /** The name of the method that deletes an entity; no rpc can have this name. */
     public static final String DELETION = ".Delete";
 
+    /** The name of the method that runs an alarm; no rpc can have this name. */
+    public static final String ALARM = ".Alarm";
+
+    static final Method ALARM_METHOD =
+            new Method(-18, ALARM, "", false, Empty.getDefaultInstance(), NextAlarm.getDefaultInstance());
     private static final Method DELETION_METHOD =
             new Method(-1, DELETION, "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance());
 
@@ -107,6 +115,8 @@ public final class EntityType<S extends Message, E extends Message> {
     private final Map<String, Method> methods;
     private final Map<String, String> comments;
     private final JsonCheck jsonCheck;
+    private final Optional<AlarmField> alarm;
+    private final Set<String> notes;
 
     private EntityType(
             String name,
@@ -129,6 +139,11 @@ public final class EntityType<S extends Message, E extends Message> {
         this.indexes = ListIndex.of(ListIndex.Root.of(service, initialState.getDescriptorForType()));
         this.methods = methods;
         this.comments = comments;
+        this.alarm = AlarmField.of(service, initialState.getDescriptorForType());
+        this.notes = service.getMethods().stream()
+                .filter(rpc -> rpc.getOptions().getExtension(OptionsProto.note))
+                .map(MethodDescriptor::getName)
+                .collect(Collectors.toUnmodifiableSet());
         this.jsonCheck =
                 JsonCheck.ofCommands(TypeRegistry.newBuilder().add(packable()).build());
     }
@@ -178,6 +193,29 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns whether this is the rpc {@code Run} of a process. */
     public boolean isRun(Method method) {
         return isProcess && method.name().equals(ProcessService.RUN);
+    }
+
+    /** Returns whether the rpc may change the memory of its entity. */
+    public boolean isNote(Method method) {
+        return notes.contains(method.name());
+    }
+
+    /**
+     * Returns whether any rpc may change the memory of its entity.
+     *
+     * @hidden
+     */
+    public boolean hasNotes() {
+        return !notes.isEmpty();
+    }
+
+    /**
+     * Returns the field that the option {@code alarm} names.
+     *
+     * @hidden
+     */
+    public Optional<AlarmField> alarm() {
+        return alarm;
     }
 
     /** Returns the messages that an {@code Any} may contain, together with all others of their files and imports. */
@@ -232,6 +270,7 @@ public final class EntityType<S extends Message, E extends Message> {
     public @Nullable Method method(String rpcName) {
         if (rpcName.equals(READ_METHOD.name())) return READ_METHOD;
         if (isProcess && PROCESS_METHODS.containsKey(rpcName)) return PROCESS_METHODS.get(rpcName);
+        if (rpcName.equals(ALARM)) return alarm.isPresent() ? ALARM_METHOD : null;
         if (rpcName.equals(CHECKPOINT_METHOD.name())) return retention.keep() == null ? null : CHECKPOINT_METHOD;
         if (rpcName.equals(EXPIRY_METHOD.name())) return retention.expireAfter() == null ? null : EXPIRY_METHOD;
         return rpcName.equals(DELETION) ? deletion().orElse(null) : methods.get(rpcName);

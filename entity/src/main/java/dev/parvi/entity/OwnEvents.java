@@ -37,6 +37,11 @@ public final class OwnEvents {
         return kindOf(event) instanceof Expiry;
     }
 
+    /** Returns whether the event shows that it is the last one of its command. The events of a client's command without a key may not. */
+    public static boolean endsCommand(EventRecord event) {
+        return event.hasOutcome() || event.hasAlarmMillis() || isOwn(event);
+    }
+
     /** Returns whether the state after the event does not depend on earlier ones, so that these may be missing. */
     public static boolean needsNoPast(EventRecord event) {
         return event.hasCheckpoint() || kindOf(event) instanceof Tombstone;

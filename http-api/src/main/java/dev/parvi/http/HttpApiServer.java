@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.admission.Admission;
+import dev.parvi.http.batch.Batches;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.EntityCalls;
 import dev.parvi.http.calls.LongReplies;
@@ -129,7 +130,17 @@ public final class HttpApiServer {
                 history, streams, calls, lists, live, guarded, settings, answers, admissionFilter, callers, reserved);
         var rpcs = new RpcCalls(routes, calls, live, bodies, admissionFilter, callers, settings);
         var handler = new RequestHandler(
-                routes, pages, lookups, calls, rpcs, bodies, settings, admissionFilter, callers, history);
+                routes,
+                pages,
+                lookups,
+                calls,
+                rpcs,
+                new Batches(routes, calls, bodies, admissionFilter, callers, settings),
+                bodies,
+                settings,
+                admissionFilter,
+                callers,
+                history);
         try {
             return CompletableFuture.completedFuture(
                     new HttpApiServer(bind(system, settings, handler), handler, retries, admission, settings.tls()));

@@ -2,6 +2,7 @@ package dev.parvi.http;
 
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Client;
+import dev.parvi.http.batch.Batches;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.EntityCalls;
 import dev.parvi.http.exchange.Allow;
@@ -48,6 +49,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     private final Lookups lookups;
     private final EntityCalls calls;
     private final RpcCalls rpcs;
+    private final Batches batches;
     private final BodyReader bodies;
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
@@ -60,6 +62,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             Lookups lookups,
             EntityCalls calls,
             RpcCalls rpcs,
+            Batches batches,
             BodyReader bodies,
             HttpSettings settings,
             AdmissionFilter admissionFilter,
@@ -71,6 +74,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         this.lookups = lookups;
         this.calls = calls;
         this.rpcs = rpcs;
+        this.batches = batches;
         this.bodies = bodies;
         this.admissionFilter = admissionFilter;
         this.callers = callers;
@@ -137,6 +141,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
 
         return callers.signIn(request, destination, answer).thenCompose(signedIn -> {
             if (destination instanceof Target target) return calls.call(request, target, answer);
+            if (destination.equals(routes.batch())) return batches.run(request, answer);
             return destination instanceof LookupRequest lookup
                     ? lookups.read(request, lookup, answer)
                     : lookups.live(request, answer);

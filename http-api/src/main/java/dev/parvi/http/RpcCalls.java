@@ -217,7 +217,9 @@ final class RpcCalls {
         if (call.protocol.kind() != RpcProtocol.Kind.GRPC || call.protocol.format() == BodyFormat.JSON)
             throw Refusal.of(ProblemKind.UNSUPPORTED_MEDIA_TYPE, "reflection needs gRPC with binary messages");
         return callers.signIn(
-                        call.request, new Routes.OtherRequest("describe services", AccessRule.SIGNED_IN), call.answer)
+                        call.request,
+                        new Routes.OtherRequest("describe services", AccessRule.SIGNED_IN, Allow.QUERY),
+                        call.answer)
                 .thenApply(caller -> {
                     admissionFilter.requireCapacity(call.answer);
                     var answers = call.request

@@ -6,12 +6,19 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.parvi.protobuf.schema.AlarmField;
 import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.transcoding.HttpRules;
+import org.jspecify.annotations.Nullable;
 
 /** A valid entity service. */
 record EntityModel(
-        ServiceDescriptor service, String typeName, Descriptor state, Descriptor event, OneofDescriptor cases) {
+        ServiceDescriptor service,
+        String typeName,
+        Descriptor state,
+        Descriptor event,
+        OneofDescriptor cases,
+        @Nullable Descriptor memory) {
 
     String javaPackage() {
         return ProtocNames.packageOf(service.getFile());
@@ -58,6 +65,19 @@ record EntityModel(
 
     static boolean isQuery(MethodDescriptor method) {
         return method.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS;
+    }
+
+    static boolean isNote(MethodDescriptor method) {
+        return method.getOptions().getExtension(OptionsProto.note);
+    }
+
+    /** Returns the term for the rpc in generated names and comments. */
+    static String kindOf(MethodDescriptor method) {
+        return isQuery(method) ? "query" : isNote(method) ? "note" : "command";
+    }
+
+    boolean hasAlarm() {
+        return AlarmField.of(service, state).isPresent();
     }
 
     /** Returns the custom paths of a method. */

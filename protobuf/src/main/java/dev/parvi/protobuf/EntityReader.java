@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import dev.parvi.protobuf.Mistake.Place;
+import dev.parvi.protobuf.schema.AlarmField;
 import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.ProcessService;
@@ -64,8 +65,10 @@ final class EntityReader {
             var cases = event == null ? null : cases(event);
             if (state != null) checkIndexes(state);
             if (state != null) checkFormerState(state);
+            if (state != null) checkAlarm(service, state);
+            var memory = options.getMemory().isEmpty() ? null : message(service, "memory", options.getMemory());
             if (state != null && event != null && cases != null)
-                entities.add(new EntityModel(service, typeName, state, event, cases));
+                entities.add(new EntityModel(service, typeName, state, event, cases, memory));
         }
         return entities;
     }
@@ -222,6 +225,35 @@ final class EntityReader {
         }
     }
 
+    private void checkAlarm(ServiceDescriptor service, Descriptor state) {
+        try {
+            AlarmField.of(service, state);
+        } catch (IllegalArgumentException wrong) {
+            refuse(
+                    optionOf(service),
+                    String.valueOf(wrong.getMessage()),
+                    "name a timestamp of " + state.getName() + ", as in {alarm: \"expires_at\"}");
+        }
+    }
+
+    private void checkNote(MethodDescriptor method) {
+        if (!EntityModel.isNote(method)) return;
+        var service = method.getService();
+        if (EntityModel.isQuery(method))
+            refuse(
+                    sources.of(method),
+                    "rpc " + method.getName() + " is marked both as a note and as a query",
+                    "remove one of the marks");
+        else if (service.getOptions()
+                .getExtension(OptionsProto.entity)
+                .getMemory()
+                .isEmpty())
+            refuse(
+                    sources.of(method),
+                    "rpc " + method.getName() + " is a note, but " + service.getName() + " has no memory",
+                    "remove the mark, or name a message as {memory: \"...\"} in the option (parvi.v1.entity)");
+    }
+
     private void checkFormerState(Descriptor state) {
         try {
             FormerState.of(state);
@@ -284,6 +316,7 @@ final class EntityReader {
             checkCacheControl(method);
             checkPaths(method);
             checkStart(method);
+            checkNote(method);
             if (method.isClientStreaming() || method.isServerStreaming())
                 refuse(
                         sources.of(method),

@@ -10,6 +10,7 @@ import dev.parvi.protobuf.schema.FormerState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Generates the base class of an entity: the dispatch, and one abstract method for each rpc and each event. */
@@ -51,10 +52,13 @@ final class EntityWriter {
                 + "<" + state + ", " + event + ">");
         writeType();
         entity.service().getMethods().forEach(this::writeRpc);
+        if (entity.hasAlarm()) writeAlarm();
+        if (entity.memory() != null) writeMemory(java.name(ProtocNames.classOf(entity.memory())));
         entity.cases().getFields().forEach(this::writeEvent);
         entity.cases().getFields().forEach(this::writeFactories);
         FormerState.of(entity.state()).ifPresent(this::writeConvert);
-        writeDecide();
+        writeDispatch("Effect", "decide", method -> !EntityModel.isNote(method));
+        if (entity.memory() != null) writeDispatch("NoteEffect", "decideNote", EntityModel::isNote);
         writeApply();
         java.close();
         return java.toFile(entity.service().getFile().getName());
@@ -96,13 +100,46 @@ final class EntityWriter {
     }
 
     private void writeRpc(MethodDescriptor method) {
-        var effect = java.name(ENTITY_PACKAGE, isQuery(method) ? "ReadEffect" : "Effect");
+        var effect = java.name(
+                ENTITY_PACKAGE, isQuery(method) ? "ReadEffect" : EntityModel.isNote(method) ? "NoteEffect" : "Effect");
         var request = java.name(ProtocNames.classOf(method.getInputType()));
         java.line("").javadoc(sources.commentOf(method), "Decides {@code " + method.getName() + "}.");
         java.line("protected abstract " + effect + "<" + java.name(ProtocNames.classOf(method.getOutputType())) + "> "
                 + methodOf(method) + "(" + state + " state, " + request + " "
-                + (isQuery(method) ? "query" : "command") + ", " + context + " context);");
+                + EntityModel.kindOf(method) + ", " + context + " context);");
         signatures.add(methodOf(method) + List.of(state, request, context));
+    }
+
+    private void writeAlarm() {
+        var effect = java.name(ENTITY_PACKAGE, "Effect");
+        var parameters = "(" + state + " state, " + context + " context)";
+        java.line("")
+                .javadoc(
+                        "",
+                        "Decides when the time of the alarm has passed, perhaps long ago. It must store events that clear the time or move it later.");
+        java.line("protected abstract " + effect + "<" + java.name("com.google.protobuf", "Empty") + "> alarm"
+                + parameters + ";");
+        java.line("").line("@" + java.name("java.lang", "Override"));
+        java.open("protected final " + effect + "<?> decideAlarm" + parameters)
+                .line("return alarm(state, context);")
+                .close();
+    }
+
+    private void writeMemory(String memory) {
+        java.line("")
+                .javadoc(
+                        "",
+                        "Returns what the last note has remembered. It can be lost at any time, so empty memory proves nothing.");
+        java.open("protected static " + java.name("java.util", "Optional") + "<" + memory + "> memory(" + context
+                        + " context)")
+                .line("return context.memory().map(" + memory + ".class::cast);")
+                .close();
+        var remembering = java.name(ENTITY_PACKAGE, "NoteEffect") + ".Remembering";
+        java.line("").javadoc("", "Replaces the memory, in the result of a note.");
+        java.open("protected static " + remembering + "<" + state + ", " + event + "> remember(" + memory + " memory)")
+                .line("return new " + remembering + "<>(memory, " + java.name("java.util", "List") + ".of());")
+                .close();
+        signatures.add("remember" + List.of(memory));
     }
 
     private void writeEvent(FieldDescriptor field) {
@@ -174,12 +211,12 @@ final class EntityWriter {
                 .close();
     }
 
-    private void writeDecide() {
+    private void writeDispatch(String effect, String name, Predicate<MethodDescriptor> isIncluded) {
         java.line("").line("@" + java.name("java.lang", "Override"));
-        java.open("protected final " + java.name(ENTITY_PACKAGE, "Effect") + "<?> decide("
+        java.open("protected final " + java.name(ENTITY_PACKAGE, effect) + "<?> " + name + "("
                 + java.name(ENTITY_PACKAGE, "EntityType") + ".Method method, " + state + " state, "
                 + java.name("com.google.protobuf", "Message") + " request, " + context + " context)");
-        var methods = entity.service().getMethods();
+        var methods = entity.service().getMethods().stream().filter(isIncluded).toList();
         var unknown = "throw new " + java.name("java.lang", "IllegalArgumentException")
                 + "(method.name() + \" is not a method of " + entity.typeName() + "\");";
         if (methods.isEmpty()) {

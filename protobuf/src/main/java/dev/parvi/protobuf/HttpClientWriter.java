@@ -116,7 +116,7 @@ final class HttpClientWriter {
         var bindings = EntityModel.rulesOf(method).bindings();
         var place = bindings.isEmpty()
                 ? this.type + ", id, \"" + Names.toKebabCase(method.getName()) + "\""
-                : path(bindings.get(0)) + ", id";
+                : path(bindings.get(0), method) + ", id";
         java.line("return parvi." + request + "(" + place + ", "
                 + (hasRequest ? request : type + ".getDefaultInstance()") + ", " + reply + ".getDefaultInstance());");
         java.close();
@@ -129,13 +129,14 @@ final class HttpClientWriter {
     }
 
     /** Returns the first custom path. */
-    private String path(Binding binding) {
+    private String path(Binding binding, MethodDescriptor method) {
         return Stream.of(
                         binding.method(),
                         binding.template().toString(),
                         binding.body(),
                         binding.responseBody(),
-                        binding.idVariable())
+                        binding.idVariable(),
+                        entity.typeName() + "/" + Names.toKebabCase(method.getName()))
                 .map(JavaSource::literal)
                 .collect(Collectors.joining(", ", "new " + parvi + ".Path(", ")"));
     }

@@ -26,6 +26,7 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.config.StartLog;
+import dev.parvi.runtime.consumers.AlarmFindings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.consumers.NodeLimits;
@@ -199,6 +200,7 @@ final class NodeStarter {
                 limits.limits(),
                 clients,
                 backup.orElse(null),
+                new AlarmFindings(code.types(), store),
                 code.typeNames(),
                 opened.unservedTypes());
         return join(
@@ -335,6 +337,9 @@ final class NodeStarter {
         tasks.whenAdmitted(
                 "restore-watch-start", () -> termination.thenRun(node.restores().start()::close));
         tasks.backUp(shutdown);
+        tasks.whenAdmitted(
+                "alarm-findings-start",
+                () -> node.alarms().start().ifPresent(task -> termination.thenRun(task::close)));
         tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
         tasks.watchOtherNodes(readiness);
         tasks.updateMetrics(readiness, positions, processes);

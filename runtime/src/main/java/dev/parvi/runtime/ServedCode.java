@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
@@ -21,7 +22,7 @@ import java.util.Map;
 /**
  * The code that a node runs for its user.
  *
- * @param consumers those of the user and those of the connectors
+ * @param consumers the consumers of the user, of alarms and of connectors
  * @param shortened by type, the retention that a test wants in place of the declared one
  */
 record ServedCode(
@@ -34,7 +35,8 @@ record ServedCode(
         return new ServedCode(
                 code.entities(),
                 connectors,
-                NodeSettings.reading(() -> connectors.with(code.consumers())),
+                NodeSettings.reading(
+                        () -> connectors.with(AlarmWorker.addedTo(code.consumers(), typesOf(code.entities())))),
                 NodeSettings.shortenedKeep(config, typesOf(code.entities())));
     }
 

@@ -163,6 +163,7 @@ final class EntityCommands implements Owner<PendingCommand> {
 
     @Override
     public void answer(PendingCommand pending, CommandOutcome outcome, int events) {
+        if (pending.command().type().isNote(pending.command().method())) live.onNoted(pipeline.version());
         var now = System.nanoTime();
         if (pending.decided(outcome, events).confirmsDeletion()) host.confirmDeletion(pending);
         else send(pending, outcome);

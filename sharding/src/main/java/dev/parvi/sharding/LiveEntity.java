@@ -158,6 +158,16 @@ final class LiveEntity {
         oldestOutcomeMillis = oldestMillis;
     }
 
+    /**
+     * Records the memory after a note. Must be called before its caller gets the answer. While a later decision is not stored, queries go to the entity anyway.
+     */
+    void onNoted(Version<?, ?> now) {
+        resident.measureMemory(now.memory());
+        synchronized (this) {
+            if (now.revision() == revision) version = now;
+        }
+    }
+
     /** Returns the last state whose events are stored, or null if there is none yet. */
     synchronized @Nullable Version<?, ?> stored() {
         return phase == Phase.LIVE && !isDropped && version != null && version.revision() == revision ? version : null;
@@ -217,6 +227,8 @@ final class LiveEntity {
                 .setCommands(commands.count())
                 .addAllLastCommands(commands.view(now))
                 .setOutcomes(outcomes);
+        var memory = version == null ? null : version.memory();
+        if (memory != null) view.setMemoryBytes(memory.getSerializedSize());
         if (oldestOutcomeMillis > 0) view.setOldestOutcome(Timestamps.fromMillis(oldestOutcomeMillis));
         return view;
     }

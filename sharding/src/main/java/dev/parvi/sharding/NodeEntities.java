@@ -1,5 +1,6 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.membership.Ownership;
 import dev.parvi.core.membership.WorkCheck;
 import dev.parvi.core.positions.DeliveryStore;
@@ -90,6 +91,7 @@ final class NodeEntities implements ProcessOwner {
     /** Sets what new events get from the store. The generation is known once an entity has recovered. */
     void prepare(CommandPipeline<?, ?> recovered) {
         recovered.useGeneration(generation.getAsLong());
+        recovered.useAlarmCode(AlarmWorker.codeOf(recovered.version().entity()));
     }
 
     /** See {@link ListedMembers#hasNodeOf}. */

@@ -36,7 +36,8 @@ public final class EntityScenario<S extends Message, E extends Message> {
     private String key = "";
     private long expectedRevision = EntityCommand.ANY_REVISION;
     private @Nullable CommandOutcome outcome;
-    private List<E> events = List.of();
+    /** Null before the first command, or the first time at which an alarm could run. */
+    private @Nullable List<E> events;
 
     private EntityScenario(Entity<S, E> entity, String id) {
         this.type = entity.type();
@@ -62,7 +63,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
         return this;
     }
 
-    /** Moves the time of the following commands forward. With retention, events are removed and the entity expires as this time passes. */
+    /** Moves the time of the following commands forward. With retention, events are removed and the entity expires as this time passes. Alarms run at their times, and {@link #thenEvents} checks their events. */
     public EntityScenario<S, E> after(Duration pause) {
         return at(now.plus(pause));
     }
@@ -70,7 +71,22 @@ public final class EntityScenario<S extends Message, E extends Message> {
     /** Sets the time of the following commands. The default is the start of 2026. */
     public EntityScenario<S, E> at(Instant time) {
         now = time;
-        history.age(now);
+        var ofAlarms = history.age(now);
+        if (type.alarm().isPresent()) events = ofAlarms;
+        history.check();
+        return this;
+    }
+
+    /** Lets time pass while no node runs. The memory is lost, and an alarm is late: it runs with the next {@link #after}, even after commands. */
+    public EntityScenario<S, E> afterOutage(Duration pause) {
+        now = now.plus(pause);
+        history.skipTo(now);
+        return losingMemory();
+    }
+
+    /** Loses what notes have remembered, as an entity on a node may at any time. */
+    public EntityScenario<S, E> losingMemory() {
+        history.loseMemory();
         return this;
     }
 
@@ -119,6 +135,8 @@ public final class EntityScenario<S extends Message, E extends Message> {
     private EntityScenario<S, E> send(EntityType.Method method, Message request) {
         var command = new EntityCommand(
                 type, id, method, request, key, false, expectedRevision, now.plus(TIMEOUT), principal, "");
+        // An alarm may be late, so a command does not wait for it.
+        if (type.alarm().isEmpty()) history.age(now);
         var decided = history.decide(command.withRoles(roles), now);
         outcome = decided.outcome();
         events = decided.events();
@@ -128,10 +146,10 @@ public final class EntityScenario<S extends Message, E extends Message> {
         return this;
     }
 
-    /** Checks that the last command stored exactly these events. */
+    /** Checks that the last command, or the alarms in the time since, stored exactly these events. */
     @SafeVarargs
     public final EntityScenario<S, E> thenEvents(E... expected) {
-        outcome();
+        var events = events();
         return require(
                 List.of(expected).equals(events),
                 "events",
@@ -139,9 +157,9 @@ public final class EntityScenario<S extends Message, E extends Message> {
                 () -> AssertionText.of(events));
     }
 
-    /** Checks that the last command stored nothing. */
+    /** Checks that the last command, or the alarms in the time since, stored nothing. */
     public EntityScenario<S, E> thenNoEvents() {
-        outcome();
+        var events = events();
         return require(events.isEmpty(), "events", () -> "none", () -> AssertionText.of(events));
     }
 
@@ -170,6 +188,21 @@ public final class EntityScenario<S extends Message, E extends Message> {
     public EntityScenario<S, E> thenState(S expected) {
         return require(
                 expected.equals(state()), "state", () -> AssertionText.of(expected), () -> AssertionText.of(state()));
+    }
+
+    /** Checks what notes have remembered. */
+    public EntityScenario<S, E> thenMemory(Message expected) {
+        return require(expected.equals(history.memory()), "memory", () -> AssertionText.of(expected), this::memoryText);
+    }
+
+    /** Checks that the memory is empty. */
+    public EntityScenario<S, E> thenNoMemory() {
+        return require(history.memory() == null, "memory", () -> "none", this::memoryText);
+    }
+
+    private String memoryText() {
+        var memory = history.memory();
+        return memory == null ? "none" : AssertionText.of(memory);
     }
 
     /** Checks that the entity is deleted. It rejects all further commands with {@link Rejection.Code#DELETED}. */
@@ -226,6 +259,10 @@ public final class EntityScenario<S extends Message, E extends Message> {
                         r -> fail("a reply", r),
                         n -> fail("a reply", n),
                         u -> fail("a reply", u));
+    }
+
+    private List<E> events() {
+        return Objects.requireNonNull(events, "there was no command yet: call when(...) first");
     }
 
     private CommandOutcome outcome() {

@@ -69,12 +69,21 @@ public final class InMemoryEntities implements EntityClient {
     }
 
     /**
-     * Lets time pass, and does what becomes due: timeouts and sleeps of processes end, steps are retried or get their turn under a limit, scheduled
-     * commands are sent, and idle entities and old keys expire.
-     */
+     * Lets time pass, and does what becomes due: timeouts and sleeps of processes end, steps are retried or get their turn under a limit, scheduled commands are sent, alarms run, and idle entities and old keys expire. Throws an {@link AssertionError} if an alarm fails. */
     public synchronized void advance(Duration time) {
         node.advanceTo(node.now().plus(time));
         onChange();
+    }
+
+    /** Lets all entities lose what their notes have remembered, as they may at any time on a node. */
+    public synchronized void loseMemory() {
+        node.loseMemory();
+    }
+
+    /** Lets time pass while no node runs: the memory is lost, and what has become due waits for the next {@link #advance}. */
+    public synchronized void outage(Duration time) {
+        node.loseMemory();
+        node.setTime(node.now().plus(time));
     }
 
     /** The deadline is from the system clock, not from that of this test. */

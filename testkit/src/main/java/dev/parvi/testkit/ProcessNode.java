@@ -96,9 +96,11 @@ public final class ProcessNode implements TestNode {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
             builder.environment().putAll(environment);
-            // The variable would hide the list of a file.
-            if (arguments.stream().noneMatch(argument -> argument.startsWith("--config")))
+            // The variables would hide the values of a file.
+            if (arguments.stream().noneMatch(argument -> argument.startsWith("--config"))) {
                 builder.environment().putIfAbsent("PARVI_NODE_ACCEPTED_RISKS", UNSYNCED);
+                builder.environment().putIfAbsent("PARVI_HTTP_BATCHES", "on");
+            }
             return new ProcessNode(this, builder.start(), started);
         }
 

@@ -3,6 +3,7 @@ package dev.parvi.testkit;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs entities and consumers in a simulated cluster, in virtual time. Messages are lost, nodes pause and crash, clocks jump, and an operator restores
+ * Runs entities and consumers in a simulated cluster, in virtual time. Messages are lost, entities lose their memory, nodes pause and crash, clocks jump, and an operator restores
  * backups, resets consumers and deploys releases. A seed determines all of this, so a failure repeats exactly.
  *
  * <pre>{@code
@@ -105,7 +106,7 @@ public final class Simulation {
         return this;
     }
 
-    /** Sets how long after the last fault timers are still awaited. The default is one hour. */
+    /** Sets how long after the last fault timers and alarms are still awaited. The default is one hour. */
     public Simulation horizon(Duration time) {
         horizon = time;
         return this;
@@ -195,8 +196,10 @@ public final class Simulation {
     }
 
     private List<EventConsumer<?>> release(List<EventConsumer<?>> own) {
-        var release = Stream.concat(own.stream(), readModels.stream().filter(model -> !own.contains(model)))
-                .toList();
+        var release = AlarmWorker.addedTo(
+                Stream.concat(own.stream(), readModels.stream().filter(model -> !own.contains(model)))
+                        .toList(),
+                entities.values().stream().<EntityType<?, ?>>map(Entity::type).toList());
         var names = new HashSet<String>();
         for (var consumer : release) {
             entity(consumer.type());

@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored events of one entity, and the live entity. Checks that the events always restore the same entity, which a cluster relies on
@@ -68,27 +70,46 @@ final class TestedHistory<S extends Message, E extends Message> {
 
     /** Decides the command on the live entity and on a restored copy. Both results must be equal. */
     Decided<E> decide(EntityCommand command, Instant now) {
-        age(now);
-        var second = toDecided(replayedFrom(0).decide(command, now));
+        var copy = replayedFrom(0);
+        copy.setMemory(memory());
+        var second = toDecided(copy.decide(command, now), copy.version().memory());
         var before = stored.size();
         var outcome = node.ask(command).join();
-        var first = new Decided<>(toEvents(stored.subList(before, stored.size())), outcome);
+        var first = new Decided<>(toEvents(stored.subList(before, stored.size())), outcome, memory());
         // Only the store knows some keys.
         if (outcome instanceof CommandOutcome.Completed completed && completed.replayed()
                 || outcome instanceof Rejection rejection
                         && (rejection.code() == Rejection.Code.KEY_EXPIRED
                                 || rejection.code() == Rejection.Code.KEY_REUSED)) return first;
-        if (!first.text().equals(second.text()) || !first.events().equals(second.events()))
+        if (!first.text().equals(second.text())
+                || !first.events().equals(second.events())
+                || !Objects.equals(first.memory(), second.memory()))
             throw new AssertionError(command.method().name() + " is not a pure function: on one state it decided"
                     + "\n  once:  " + first.text() + "\n  again: " + second.text()
                     + "\nIt may depend only on its arguments; the time is context.time().");
         return first;
     }
 
-    /** Stores the checkpoint and the expiry that an idle entity gets up to this time. */
-    void age(Instant now) {
+    /** Runs the alarms, and stores the checkpoint and the expiry of an idle entity, up to this time. Returns the events of the alarms. */
+    List<E> age(Instant now) {
+        var before = stored.size();
         node.advanceTo(now);
         node.setTime(now);
+        return toEvents(stored.subList(before, stored.size()));
+    }
+
+    /** Sets the time without anything that has become due. */
+    void skipTo(Instant now) {
+        node.setTime(now);
+    }
+
+    @Nullable
+    Message memory() {
+        return live().version().memory();
+    }
+
+    void loseMemory() {
+        node.loseMemory();
     }
 
     /** Returns the events of the entity's code that are still stored. */
@@ -157,10 +178,10 @@ final class TestedHistory<S extends Message, E extends Message> {
         }
     }
 
-    private Decided<E> toDecided(Decision decision) {
+    private Decided<E> toDecided(Decision decision, @Nullable Message memory) {
         return decision.fold(
-                answer -> new Decided<E>(List.of(), answer.outcome()),
-                append -> new Decided<E>(toEvents(append.events()), append.outcome()));
+                answer -> new Decided<E>(List.of(), answer.outcome(), memory),
+                append -> new Decided<E>(toEvents(append.events()), append.outcome(), memory));
     }
 
     private List<E> toEvents(List<EventRecord> records) {
@@ -179,9 +200,13 @@ final class TestedHistory<S extends Message, E extends Message> {
     }
 
     /** The result of one command. */
-    record Decided<E extends Message>(List<E> events, CommandOutcome outcome) {
+    record Decided<E extends Message>(
+            List<E> events,
+            CommandOutcome outcome,
+            @Nullable Message memory) {
         String text() {
-            return AssertionText.of(outcome) + ", events: " + AssertionText.of(events);
+            return AssertionText.of(outcome) + ", events: " + AssertionText.of(events)
+                    + (memory == null ? "" : ", memory: " + AssertionText.of(memory));
         }
     }
 }

@@ -292,7 +292,7 @@ public final class LaterDeletions {
                 if (isNext && isDeletion(event)) before.putIfAbsent(event.shownRevision(), state);
                 if (!isNext && !event.event().hasCheckpoint()) return;
                 pipeline.replay(event.event(), event.revision());
-                if (event.event().hasOutcome() || event.event().hasCheckpoint()) state = pipeline.state();
+                if (OwnEvents.endsCommand(event.event()) || event.event().hasCheckpoint()) state = pipeline.state();
             }
         }
     }

@@ -121,8 +121,11 @@ final class ProgressWriter {
                 requireAlone(StoreRetries.get(() -> target.append(append)) instanceof Appended);
             }
             var cursor = worker.block.getAtStart() ? "" : RestoredFeed.cursorOf(name, before + 1, head, end);
-            var position =
-                    worker.block.getPosition().toBuilder().setCursor(cursor).build();
+            // The cursor of a pass over alarms is valid in one store only, so the pass begins again.
+            var position = worker.block.getPosition().toBuilder()
+                    .setCursor(cursor)
+                    .clearAlarms()
+                    .build();
             requireAlone(
                     StoreRetries.get(() -> worker.log.recoverHead().thenCompose(any -> worker.log.write(position))));
             if (before > 0) StoreRetries.get(() -> logs.erase(name, before));

@@ -85,6 +85,11 @@ public interface WorkerHost {
     /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
     default void onReplaced() {}
 
+    /** Returns how long the worker of an alarm may leave its position behind events that change no timer. Most events change none. */
+    default Duration alarmPositionLag() {
+        return Duration.ofSeconds(5);
+    }
+
     /** Returns the limits of this node. */
     default Limits limits() {
         throw new UnsupportedOperationException("steps with a limit cannot run here");
@@ -171,6 +176,9 @@ public interface WorkerHost {
         default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
             return Activity.within(command.trace());
         }
+
+        /** Reports that an entity has rejected its alarm, which is tried again. */
+        default void onAlarmFailed(String entity, Rejection rejection) {}
 
         /** Reports the number of entities that wait because an event has failed. */
         default void onHeld(int entities) {}

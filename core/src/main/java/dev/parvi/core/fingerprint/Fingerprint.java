@@ -6,9 +6,12 @@ import dev.parvi.protobuf.OptionsProto;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +24,14 @@ public final class Fingerprint {
 
     private static final int BYTES = 16;
 
+    private static final Map<Entity<?, ?>, ByteString> CACHE = Collections.synchronizedMap(new WeakHashMap<>());
+
     private Fingerprint() {}
+
+    /** Returns the fingerprint, which is computed once for each instance. It is empty if the code cannot be read. */
+    public static ByteString cached(Entity<?, ?> entity) {
+        return CACHE.computeIfAbsent(entity, first -> find(entity).orElse(ByteString.EMPTY));
+    }
 
     /**
      * Computes the fingerprint of an entity type, which takes some milliseconds.

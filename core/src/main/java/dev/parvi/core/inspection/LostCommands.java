@@ -7,6 +7,7 @@ import dev.parvi.core.copy.Totals;
 import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.Alarms;
 import dev.parvi.entity.Origin;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -92,9 +93,9 @@ public final class LostCommands {
             return CommandCollector.lastOf(events).shownRevision();
         }
 
-        /** Returns false if an event has caused the command, because a consumer then repeats it. */
+        /** Returns false if an event or an alarm has caused the command, because a worker then repeats it. */
         public boolean isFromOutside() {
-            return origin().event().isEmpty();
+            return origin().event().isEmpty() && !Alarms.hasStored(last());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.core.lists;
 
+import dev.parvi.entity.Alarms;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OwnEvents;
 
@@ -15,6 +16,8 @@ public final class ScanQueries {
     }
 
     public static boolean isScan(EntityCommand call) {
-        return call.method().isQuery() ? call.causeKey().equals(MARK) : OwnEvents.isCommand(call);
+        return call.method().isQuery()
+                ? call.causeKey().equals(MARK)
+                : OwnEvents.isCommand(call) || Alarms.isCommand(call);
     }
 }

@@ -197,7 +197,12 @@ public class InMemoryStore implements EventStore {
 
             @Override
             public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
-                return answer(() -> timers.due(owner, untilMillis, max));
+                return between(owner, Long.MIN_VALUE, untilMillis, max);
+            }
+
+            @Override
+            public CompletableFuture<List<Timer>> between(String owner, long fromMillis, long untilMillis, int max) {
+                return answer(() -> timers.between(owner, fromMillis, untilMillis, max));
             }
 
             @Override

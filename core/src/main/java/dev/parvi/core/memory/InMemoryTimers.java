@@ -28,9 +28,9 @@ final class InMemoryTimers {
         }
     }
 
-    List<Timer> due(String owner, long untilMillis, int max) {
+    List<Timer> between(String owner, long fromMillis, long untilMillis, int max) {
         return sorted(key -> key.owner.equals(owner))
-                .filter(timer -> timer.timeMillis() <= untilMillis)
+                .filter(timer -> fromMillis <= timer.timeMillis() && timer.timeMillis() <= untilMillis)
                 .limit(max)
                 .toList();
     }

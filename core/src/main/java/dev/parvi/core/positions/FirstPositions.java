@@ -23,17 +23,28 @@ public final class FirstPositions {
         for (var log : logs) isAnyEmpty = isAnyEmpty.thenCombine(isEmpty(store, log), Boolean::logicalOr);
         return isAnyEmpty.thenCompose(isNeeded -> isNeeded
                 ? store.feedEnd()
-                        .thenCompose(end -> CompletableFuture.allOf(
-                                logs.stream().map(log -> begin(store, log, end)).toArray(CompletableFuture<?>[]::new)))
+                        .thenCompose(end -> CompletableFuture.allOf(logs.stream()
+                                .map(log -> begin(store, log, at(end)))
+                                .toArray(CompletableFuture<?>[]::new)))
                 : CompletableFuture.completedFuture(null));
     }
 
     /** Stores this cursor for each worker of these consumers that has no position. */
     public static CompletableFuture<Void> store(DeliveryStore store, List<String> consumers, String cursor) {
         return CompletableFuture.allOf(consumers.stream()
-                .flatMap(consumer -> Workers.quarters().stream()
-                        .map(quarter -> begin(store, new PositionLog(store, consumer, quarter), cursor)))
+                .map(consumer -> store(store, consumer, at(cursor)))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Stores this position for each worker of the consumer that has none. */
+    public static CompletableFuture<Void> store(DeliveryStore store, String consumer, ConsumerPosition first) {
+        return CompletableFuture.allOf(Workers.quarters().stream()
+                .map(quarter -> begin(store, new PositionLog(store, consumer, quarter), first))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static ConsumerPosition at(String cursor) {
+        return ConsumerPosition.newBuilder().setCursor(cursor).build();
     }
 
     /** Only reads, because a recovery would take the log from a worker that runs. */
@@ -41,18 +52,15 @@ public final class FirstPositions {
         return store.head(log.name()).thenApply(head -> head == 0);
     }
 
-    private static CompletableFuture<Void> begin(DeliveryStore store, PositionLog log, String cursor) {
+    private static CompletableFuture<Void> begin(DeliveryStore store, PositionLog log, ConsumerPosition first) {
         return isEmpty(store, log)
-                .thenCompose(isEmpty -> isEmpty ? writeIfAbsent(log, cursor) : CompletableFuture.completedFuture(true))
-                .thenCompose(exists -> exists ? CompletableFuture.completedFuture(null) : begin(store, log, cursor));
+                .thenCompose(isEmpty -> isEmpty ? writeIfAbsent(log, first) : CompletableFuture.completedFuture(true))
+                .thenCompose(exists -> exists ? CompletableFuture.completedFuture(null) : begin(store, log, first));
     }
 
     /** Returns false if another writer has interfered. */
-    private static CompletableFuture<Boolean> writeIfAbsent(PositionLog log, String cursor) {
+    private static CompletableFuture<Boolean> writeIfAbsent(PositionLog log, ConsumerPosition first) {
         return log.recover()
-                .thenCompose(stored -> stored.isPresent()
-                        ? CompletableFuture.completedFuture(true)
-                        : log.write(
-                                ConsumerPosition.newBuilder().setCursor(cursor).build()));
+                .thenCompose(stored -> stored.isPresent() ? CompletableFuture.completedFuture(true) : log.write(first));
     }
 }

@@ -2,6 +2,7 @@ package dev.parvi.core.positions;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
@@ -98,6 +99,22 @@ public final class Positions {
     /** Returns whether a position says that the parts of its quarter have replaced it. */
     public static boolean isDivided(Optional<ConsumerPosition> stored) {
         return stageOf(stored) == Stage.DIVIDED;
+    }
+
+    /** Reads the position of each worker that serves entities. A worker without one has the empty position. */
+    public CompletableFuture<List<ConsumerPosition>> allOf(String consumer) {
+        var all = new ArrayList<ConsumerPosition>();
+        return addAll(consumer, Workers.quarters(), all).thenApply(read -> all);
+    }
+
+    private CompletableFuture<Void> addAll(String consumer, List<Integer> workers, List<ConsumerPosition> all) {
+        return Futures.inTurn(
+                workers,
+                worker -> new PositionLog(store, consumer, worker).read().thenCompose(stored -> {
+                    if (isDivided(stored)) return addAll(consumer, Workers.partsOf(worker), all);
+                    all.add(stored.orElse(ConsumerPosition.getDefaultInstance()));
+                    return Futures.done();
+                }));
     }
 
     /** Returns the worker that has the position and the timers of this entity. */

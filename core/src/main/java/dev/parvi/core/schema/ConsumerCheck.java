@@ -1,6 +1,7 @@
 package dev.parvi.core.schema;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.schema.SchemaCheck.Problem;
 import dev.parvi.entity.EntityType;
@@ -92,7 +93,7 @@ public final class ConsumerCheck {
             Collection<EventConsumer<?>> inUse,
             Collection<String> removed) {
         var declared = new ArrayList<DeclaredConsumer>();
-        consumers.forEach(consumer -> declared.add(describe(consumer, false)));
+        AlarmWorker.addedTo(consumers, types).forEach(consumer -> declared.add(describe(consumer, false)));
         for (var consumer :
                 StoreReads.get(StoredConsumers.read(store)).message().getConsumersList())
             if (consumer.getConfigured() && !removed.contains(consumer.getName())) declared.add(consumer);
@@ -173,7 +174,7 @@ public final class ConsumerCheck {
 
     /**
      * Returns a problem for each class that has the name of a removed consumer, because it would send the commands that this consumer has scheduled.
-     * A release that has run before may return, and the worker of a process type rightly continues its processes.
+     * A release that has run before may return, and the worker of a process type or an alarm rightly continues.
      *
      * @param accepted the entity types whose consumers may continue at their old positions
      */
@@ -183,7 +184,9 @@ public final class ConsumerCheck {
                 .filter(now -> known.getFormerList().contains(now.getName()) && !accepted.contains(now.getEntityType()))
                 .filter(now -> known.getConsumersList().stream()
                         .noneMatch(each -> each.getName().equals(now.getName())))
-                .filter(now -> !now.getConfigured() && !ProcessWorker.isNameOf(now.getName(), now.getEntityType()))
+                .filter(now -> !now.getConfigured()
+                        && !ProcessWorker.isNameOf(now.getName(), now.getEntityType())
+                        && !AlarmWorker.isNameOf(now.getName(), now.getEntityType()))
                 .filter(now -> !known.getReleasesList().contains(release.get(now.getEntityType())))
                 .filter(now -> StoredConsumers.hasPosition(store, now.getName()))
                 .map(now -> new Problem(
@@ -198,6 +201,10 @@ public final class ConsumerCheck {
 
     private String explain(DeclaredConsumer before) {
         var name = before.getName();
+        if (AlarmWorker.isNameOf(name, before.getEntityType()))
+            return "The type " + before.getEntityType()
+                    + " has had an alarm, but has none in this release. If it was removed, add " + name
+                    + " to parvi.node.removed-consumers";
         if (declared.stream().anyMatch(now -> now.getName().equals(name)))
             return "The consumer \"" + name + "\" has its position in the events of " + before.getEntityType()
                     + ", but now receives those of another type. Give it another name, and add " + name

@@ -13,11 +13,8 @@ import dev.parvi.protobuf.StoredIndex;
 import dev.parvi.protobuf.TypeIndexes;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -26,8 +23,6 @@ import java.util.function.UnaryOperator;
  * starting node whose release does not declare an index therefore marks it as incomplete, and a later build completes it again.
  */
 public final class StoredIndexes {
-    /** Nodes compare them every few seconds, and each takes a pass over the bytecode. */
-    private static final Map<Entity<?, ?>, ByteString> CODES = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final StoredMessage<IndexCatalog> stored;
 
@@ -164,7 +159,7 @@ public final class StoredIndexes {
 
     /** Identifies the code of an entity as far as its entries depend on it. */
     public static ByteString code(Entity<?, ?> entity) {
-        return CODES.computeIfAbsent(entity, first -> Fingerprint.find(entity).orElse(ByteString.EMPTY));
+        return Fingerprint.cached(entity);
     }
 
     /**

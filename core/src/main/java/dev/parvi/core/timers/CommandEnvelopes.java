@@ -73,8 +73,10 @@ public final class CommandEnvelopes {
                 : stored;
     }
 
-    /** Returns the time for which the next attempt of a timer was scheduled, which may have been postponed since. It is 0 if it is unreadable. */
+    /** Returns the time for which the next attempt of a timer was scheduled, which may have been postponed since. It is 0 if it is unreadable. The timer of an alarm stands for no command.
+     */
     public static long scheduledMillis(Schedule.Timer timer) {
+        if (timer.name().equals(Schedule.Timer.ALARM)) return Long.MAX_VALUE;
         try {
             var stored = in(timer);
             var times = timesOf(stored);

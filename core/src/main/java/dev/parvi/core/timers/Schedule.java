@@ -24,6 +24,9 @@ public interface Schedule {
      */
     CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max);
 
+    /** Like {@link #due}, but leaves out the timers before the first time, however many there are. */
+    CompletableFuture<List<Timer>> between(String owner, long fromMillis, long untilMillis, int max);
+
     /** Returns all timers of one entity. */
     CompletableFuture<List<Timer>> of(String owner, String entity);
 
@@ -109,6 +112,9 @@ public interface Schedule {
 
     /** A stored timer. */
     record Timer(String entity, String name, long revision, long timeMillis, ByteString command) {
+        /** The name of the timer of an alarm. The names of a consumer's timers begin with other characters. */
+        public static final String ALARM = "!";
+
         /** Returns the timer with another time. */
         public Timer at(long newTimeMillis) {
             return new Timer(entity, name, revision, newTimeMillis, command);

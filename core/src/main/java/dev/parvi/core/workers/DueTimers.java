@@ -14,6 +14,7 @@ import dev.parvi.core.timers.CronTimes;
 import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.core.timers.Schedule.Postponement;
 import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.core.timers.WorkerTimers;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * undelivered events once it has read the feed to its end, late enough for their last event to be in it. The time of that event does
  * not show this, because it is from another clock.
  */
-final class DueTimers {
+final class DueTimers implements WorkerTimers {
     /** Limits the load after an outage, when many timers are late. */
     private static final int RUNNING_MAX = 64;
 
@@ -110,14 +111,15 @@ final class DueTimers {
         this.startedMillis = now.millis();
     }
 
-    /** Takes changes that will be stored. The timers that they replace are not sent any more. */
-    void onChanging(List<Change> changes) {
+    /** The timers that the changes replace are not sent any more. */
+    @Override
+    public void onChanging(List<Change> changes) {
         for (var change : changes) changing.merge(new Name(change.entity(), change.name()), 1, Integer::sum);
         if (!changes.isEmpty()) due.values().removeIf(each -> each.attempt == null && isChanging(each.timer));
     }
 
-    /** Takes changes that were stored. */
-    void onChanged(List<Change> changes) {
+    @Override
+    public void onChanged(List<Change> changes) {
         for (var change : changes) {
             var name = new Name(change.entity(), change.name());
             changing.computeIfPresent(name, (any, count) -> count == 1 ? null : count - 1);
@@ -126,11 +128,13 @@ final class DueTimers {
         }
     }
 
-    void onFeedEnd(Moment begun, long delayMillis) {
+    @Override
+    public void onFeedEnd(Moment begun, long delayMillis) {
         feedEndAt = Math.max(feedEndAt, begun.uptime() - delayMillis);
     }
 
-    boolean hasDue() {
+    @Override
+    public boolean hasDue() {
         return !due.isEmpty();
     }
 
@@ -138,8 +142,8 @@ final class DueTimers {
         return Name.isIn(changing.keySet(), timer);
     }
 
-    /** Returns the uptime of the next call that is needed. */
-    long advance(Moment now) {
+    @Override
+    public long advance(Moment now) {
         if (request != null && request.isDone()) finishRequest(request, now);
         var running = (int) due.values().stream().filter(Due::isRunning).count();
         for (var each = due.values().iterator(); each.hasNext(); ) {

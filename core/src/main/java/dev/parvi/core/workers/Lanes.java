@@ -1,5 +1,6 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.CommandSender;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.PastStates;
@@ -55,6 +56,7 @@ final class Lanes {
     private final IntSupplier deliveriesMax;
     private final PastStates states;
     private final boolean isOfProcess;
+    private final boolean isOfAlarm;
     private final Map<String, Lane> all = new LinkedHashMap<>();
     private final Queue<Lane> ready = new ArrayDeque<>();
     private final Queue<Lane> retried = new ArrayDeque<>();
@@ -99,6 +101,7 @@ final class Lanes {
         this.isOfProcess =
                 ProcessWorker.isNameOf(consumer.name(), consumer.type().name())
                         && consumer.type().isProcess();
+        this.isOfAlarm = AlarmWorker.is(consumer);
         this.deliveriesMax = deliveriesMax;
         this.outdated = outdated;
         this.onTimers = onTimers;
@@ -245,7 +248,9 @@ final class Lanes {
 
     private void start(Lane lane, Moment now) {
         var event = lane.first();
-        var idle = isOfProcess && lane.attempts() == 0 ? ProcessWorker.countIdle(lane.events()) : 0;
+        var idle = isOfAlarm
+                ? lane.events().size()
+                : isOfProcess && lane.attempts() == 0 ? ProcessWorker.countIdle(lane.events()) : 0;
         var quarantine = host.quarantine(consumer.name(), lane.entity());
         if (idle > 0) pass(lane, idle, now);
         else if (event != null && quarantine != null) end(lane, Withheld.quarantined(quarantine), now);
@@ -263,7 +268,7 @@ final class Lanes {
         host.wake();
     }
 
-    /** Most events of processes need no thread and no question to their owner, because their turn is over when the feed has them. */
+    /** Most events of processes need no thread and no question to their owner, because their turn is over when the feed has them. The worker of an alarm delivers no event. */
     private void pass(Lane lane, int events, Moment now) {
         for (var n = 0; n < events; n++) {
             var event = Objects.requireNonNull(lane.first());

@@ -1,5 +1,7 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.alarms.AlarmPass;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerHost.Observer.Part;
@@ -10,6 +12,7 @@ import dev.parvi.core.process.WorkerTasks;
 import dev.parvi.core.time.Moment;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.AlarmProgress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -134,8 +137,23 @@ public final class Worker implements WorkerLoop {
             host.observer()
                     .warn("is stopped: " + stopped + ". Continue with: parvi consumers " + consumer.name()
                             + " --reset first|end");
-            awaitReset(start.log(), now);
+            if (AlarmWorker.is(consumer)) countOverdue(start, now);
+            else awaitReset(start.log(), now);
         }
+    }
+
+    /** The operator should know how many alarms a reset releases. */
+    private void countOverdue(WorkerStart start, Moment now) {
+        var counted = AlarmPass.of(host, consumer, number).countDue(now.millis(), () -> {
+            host.observer().onProgress(Part.EVENTS);
+            return !cycle.isStopping();
+        });
+        cycle.await(
+                counted.thenCompose(overdue -> start.log()
+                        .write(start.position().toBuilder()
+                                .setAlarms(AlarmProgress.newBuilder().setOverdue(overdue))
+                                .build())),
+                (isStored, later) -> awaitReset(start.log(), later));
     }
 
     private void awaitReset(PositionLog log, Moment now) {

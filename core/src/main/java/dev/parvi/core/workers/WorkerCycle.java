@@ -16,7 +16,7 @@ final class WorkerCycle {
     private final WorkerHost host;
     private final Consumer<Moment> load;
     private Phase phase;
-    private boolean isStopping;
+    private volatile boolean isStopping;
 
     /** @param load the first step, which reads the stored position */
     WorkerCycle(WorkerHost host, Consumer<Moment> load) {

@@ -1,5 +1,6 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.alarms.WorkerAlarms;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
@@ -35,6 +36,7 @@ final class WorkerPosition {
     private final TransactionalConsumer.Session session;
     private final Lanes lanes;
     private final @Nullable WorkerTasks tasks;
+    private final @Nullable WorkerAlarms alarms;
     private List<Schedule.Change> changes = new ArrayList<>();
     private ConsumerPosition stored;
     private long storedAt;
@@ -48,6 +50,7 @@ final class WorkerPosition {
             WorkerStart start,
             Lanes lanes,
             @Nullable WorkerTasks tasks,
+            @Nullable WorkerAlarms alarms,
             Moment now) {
         this.consumer = consumer;
         this.host = host;
@@ -55,6 +58,7 @@ final class WorkerPosition {
         this.session = start.session();
         this.lanes = lanes;
         this.tasks = tasks;
+        this.alarms = alarms;
         this.stored = start.position();
         this.storedAt = now.uptime();
         this.passed = stored.getCursor();
@@ -77,6 +81,10 @@ final class WorkerPosition {
         return !changes.isEmpty();
     }
 
+    boolean hasAlarmProgress() {
+        return alarms != null && !alarms.toStored().equals(stored.getAlarms());
+    }
+
     boolean isFull() {
         return stored.getSerializedSize() > BYTES_MAX;
     }
@@ -94,8 +102,9 @@ final class WorkerPosition {
      */
     boolean isDue(long ageMinMillis, boolean isBehind, Moment now) {
         var age = now.uptime() - storedAt;
-        var isDue = lanes.hasChanged()
-                ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / BYTES_PER_MILLI)
+        var lagMillis = alarms == null ? 0 : host.alarmPositionLag().toMillis();
+        var isDue = lanes.hasChanged() || hasAlarmProgress()
+                ? age >= Math.max(Math.max(ageMinMillis, lagMillis), stored.getSerializedSize() / BYTES_PER_MILLI)
                         || lanes.size() > stored.getHeldCount() + WorkerRun.PAGE
                 : age >= (isBehind ? STORED_EVERY_IF_BEHIND : STORED_EVERY).toMillis()
                         && !passed.equals(stored.getCursor())
@@ -114,6 +123,7 @@ final class WorkerPosition {
                 .addAllRefused(lanes.earlierRejections())
                 .putAllAhead(lanes.ahead().toStored())
                 .addAllHeld(Positions.shortened(held));
+        if (alarms != null) position.setAlarms(alarms.toStored());
         host.observer().onHeld(lanes.heldCount());
         var written = log.change(changed)
                 .thenCompose(isStored -> isStored

@@ -1,5 +1,8 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.alarms.AlarmPass;
+import dev.parvi.core.alarms.AlarmWorker;
+import dev.parvi.core.alarms.WorkerAlarms;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.PacedConsumer;
 import dev.parvi.core.delivery.WorkerHost;
@@ -12,6 +15,7 @@ import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.WorkerTasks;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.timers.Schedule;
+import dev.parvi.core.timers.WorkerTimers;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
@@ -61,7 +65,7 @@ final class WorkerRun {
     private final Lanes lanes;
     private final Polling polling;
     private final EarlyReads early;
-    private final DueTimers timers;
+    private final WorkerTimers timers;
     private final WorkerPosition position;
 
     /** False for a transactional consumer, because its mark covers only the cursor and the held events. */
@@ -98,6 +102,14 @@ final class WorkerRun {
         type = consumer.type().name();
         cursor = start.position().getCursor();
         checkedAt = now.uptime();
+        var alarms = AlarmWorker.is(consumer)
+                ? new WorkerAlarms(
+                        AlarmPass.of(host, consumer, number),
+                        log.name(),
+                        start.position().getAlarms(),
+                        this::onTimers,
+                        now)
+                : null;
         lanes = new Lanes(
                 host,
                 session.consumer(),
@@ -105,13 +117,13 @@ final class WorkerRun {
                 start.position(),
                 outdated,
                 this::onTimers,
-                tasks == null ? event -> {} : tasks::onEvent,
+                alarms != null ? alarms::onEvent : tasks != null ? tasks::onEvent : event -> {},
                 now);
         if (tasks != null) tasks.resume(log.name(), !start.position().getLacksTasks());
         polling = new Polling(host.store().isFeedPrompt(), now);
         early = new EarlyReads(host, type, lanes);
-        timers = new DueTimers(host, consumer.name(), log, lanes, now);
-        position = new WorkerPosition(consumer, host, start, lanes, tasks, now);
+        timers = alarms != null ? alarms : new DueTimers(host, consumer.name(), log, lanes, now);
+        position = new WorkerPosition(consumer, host, start, lanes, tasks, alarms, now);
         host.observer().onHeld(lanes.heldCount());
     }
 
@@ -223,7 +235,11 @@ final class WorkerRun {
 
     /** Returns when to read again. The worker has been at the end of the feed since the given uptime. */
     private long nextRead(long since) {
-        var hasWork = lanes.size() > 0 || lanes.hasChanged() || position.hasTimerChanges() || timers.hasDue();
+        var hasWork = lanes.size() > 0
+                || lanes.hasChanged()
+                || position.hasTimerChanges()
+                || position.hasAlarmProgress()
+                || timers.hasDue();
         var rests = !hasWork && !polling.isHinted() && host.isQuietSince(Math.min(readAt, checkedAt));
         return rests ? since + WorkerHost.REST.toMillis() : polling.nextRead(since, host.getsAllHints() && !hasWork);
     }

@@ -1,5 +1,7 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.alarms.AlarmPass;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
@@ -35,6 +37,7 @@ record WorkerStart(
                         .thenCompose(position -> isToBeDivided(number, host, position)
                                 ? new Division(host, consumer, number, log).complete(position)
                                 : CompletableFuture.completedFuture(position))
+                        .thenCompose(position -> withAlarmPass(consumer, number, host, log, position))
                         .thenApply(position -> new WorkerStart(log, session, position, serverChanges))
                         .whenComplete((start, failure) -> {
                             if (failure != null) host.run(session::close);
@@ -69,6 +72,20 @@ record WorkerStart(
         return begun.thenCompose(position -> call(consumer, host, () -> session.resume(position.getMark()))
                 .thenCompose(
                         mark -> write(log, position.toBuilder().setMark(mark).build())));
+    }
+
+    /** A new pass is stored before the worker moves any timer. Otherwise, a worker with the earlier code would take the timers for its own. */
+    private static CompletableFuture<ConsumerPosition> withAlarmPass(
+            EventConsumer<?> consumer, int number, WorkerHost host, PositionLog log, ConsumerPosition position) {
+        if (!AlarmWorker.is(consumer)
+                || position.getStage() == Stage.DIVIDED
+                || !position.getStopped().isEmpty()) return CompletableFuture.completedFuture(position);
+        var stored = position.getAlarms();
+        return AlarmPass.first(
+                        host.store(), AlarmPass.of(host, consumer, number).entity())
+                .thenCompose(first -> first.getCode() == stored.getCode() && first.getRole() == stored.getRole()
+                        ? CompletableFuture.completedFuture(position)
+                        : write(log, position.toBuilder().setAlarms(first).build()));
     }
 
     private static CompletableFuture<ConsumerPosition> first(EventConsumer<?> consumer, WorkerHost host) {

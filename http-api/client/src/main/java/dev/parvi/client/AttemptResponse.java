@@ -1,6 +1,8 @@
 package dev.parvi.client;
 
 import com.google.gson.JsonObject;
+import dev.parvi.protobuf.BatchOutcome;
+import java.net.HttpURLConnection;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -8,16 +10,35 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** The response to one attempt. */
 record AttemptResponse(int status, HttpHeaders headers, byte[] body) {
+    private static final String PROBLEM = "application/problem+json";
     private static final Pattern REVISION = Pattern.compile("(?:W/)?\"(\\d{1,18})\"");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,9}");
 
     static AttemptResponse of(HttpResponse<byte[]> response) {
         return new AttemptResponse(response.statusCode(), response.headers(), response.body());
+    }
+
+    /** Returns the response that one call of this batch would have got alone. */
+    AttemptResponse of(BatchOutcome outcome) {
+        var own = new HashMap<String, List<String>>();
+        own.put(ServiceIdentity.HEADER, List.of(service()));
+        own.put("Content-Type", List.of(outcome.hasProblem() ? PROBLEM : ParviClient.PROTOBUF));
+        own.put("Idempotency-Key", List.of(outcome.getKey()));
+        own.put("Idempotency-Replayed", List.of(String.valueOf(outcome.getReplayed())));
+        own.put("Possibly-Outdated", List.of(String.valueOf(outcome.getPossiblyOutdated())));
+        own.put("Process-Ended", List.of(String.valueOf(outcome.getProcessEnded())));
+        own.put("Retry-After", List.of(String.valueOf(outcome.getRetryAfter())));
+        if (outcome.hasRevision()) own.put("ETag", List.of("\"" + outcome.getRevision() + "\""));
+        if (outcome.getStatus() == HttpURLConnection.HTTP_ACCEPTED) own.put("Location", List.of(outcome.getRpc()));
+        var bytes = outcome.hasProblem() ? outcome.getProblemBytes() : outcome.getReply();
+        return new AttemptResponse(
+                outcome.getStatus(), HttpHeaders.of(own, (name, value) -> true), bytes.toByteArray());
     }
 
     boolean isSuccess() {
@@ -72,7 +93,7 @@ record AttemptResponse(int status, HttpHeaders headers, byte[] body) {
 
     /** Returns the problem in the body. A body in another format becomes a problem without a code. */
     Problem problem() {
-        if (is("application/problem+json")) {
+        if (is(PROBLEM)) {
             try {
                 return problem(NodeJson.object(body));
             } catch (ParviException malformed) {

@@ -1,9 +1,12 @@
 package dev.parvi.client;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import dev.parvi.protobuf.BatchCall;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request with all its parameters.
  *
+ * @param rpc null if a batch cannot contain the call
  * @param method the HTTP method, such as {@code POST}
  * @param path the path with the query
  * @param body the body, or null
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 record Call<R>(
         ParviClient parvi,
         Owners.@Nullable Receiver receiver,
+        @Nullable Rpc rpc,
         String method,
         String path,
         byte @Nullable [] body,
@@ -48,6 +53,7 @@ record Call<R>(
     Call(
             ParviClient parvi,
             Owners.@Nullable Receiver receiver,
+            @Nullable Rpc rpc,
             String method,
             String path,
             byte @Nullable [] body,
@@ -57,12 +63,40 @@ record Call<R>(
             Duration timeout,
             Function<AttemptResponse, R> reading,
             @Nullable R otherwise) {
-        this(parvi, receiver, method, path, body, mediaType, key, revision, timeout, reading, otherwise, null, false);
+        this(
+                parvi, receiver, rpc, method, path, body, mediaType, key, revision, timeout, reading, otherwise, null,
+                false);
+    }
+
+    /** @param name the type and the rpc, as in a batch */
+    record Rpc(String name, String id, Message request) {
+        /** Identifies the entity. */
+        List<String> entity() {
+            return List.of(name.split("/", 2)[0], id);
+        }
+    }
+
+    /** Throws an {@link IllegalArgumentException} if a batch cannot contain the call. */
+    Rpc requireRpc() {
+        if (rpc == null)
+            throw new IllegalArgumentException(this + " names no rpc of an entity, so a batch cannot contain it");
+        return rpc;
+    }
+
+    BatchCall toBatchCall() {
+        var named = requireRpc();
+        var call = BatchCall.newBuilder()
+                .setRpc(named.name)
+                .setId(named.id)
+                .setRequest(named.request.toByteString())
+                .setKey(key);
+        if (revision == ANY_REVISION) return call.build();
+        return (isQuery() ? call.setMinRevision(revision) : call.setIfRevision(revision)).build();
     }
 
     Call<R> until(Predicate<R> other) {
         return new Call<>(
-                parvi, receiver, method, path, body, mediaType, key, revision, timeout, reading, otherwise, other,
+                parvi, receiver, rpc, method, path, body, mediaType, key, revision, timeout, reading, otherwise, other,
                 false);
     }
 
@@ -70,6 +104,7 @@ record Call<R>(
         return new Call<>(
                 parvi,
                 receiver,
+                rpc,
                 method,
                 path,
                 body,
@@ -89,6 +124,7 @@ record Call<R>(
         return new Call<>(
                 parvi,
                 receiver,
+                rpc,
                 method,
                 path,
                 body,
@@ -107,6 +143,7 @@ record Call<R>(
         return new Call<>(
                 parvi,
                 receiver,
+                rpc,
                 method,
                 path,
                 body,
@@ -125,6 +162,7 @@ record Call<R>(
         return new Call<>(
                 parvi,
                 receiver,
+                rpc,
                 method,
                 path,
                 body,
@@ -142,6 +180,7 @@ record Call<R>(
         return new Call<>(
                 parvi,
                 receiver,
+                rpc,
                 method,
                 path,
                 body,
@@ -162,11 +201,11 @@ record Call<R>(
     }
 
     CompletableFuture<Reply<R>> sendAsync() {
-        return new RetryingCall<>(this, false).start();
+        return new RetryingCall<>(this, RetryingCall.Mode.ASYNC, parvi.executor()).start();
     }
 
     Reply<R> send() {
-        var reply = new RetryingCall<>(this, true).start();
+        var reply = new RetryingCall<>(this, RetryingCall.Mode.BLOCKING, parvi.executor()).start();
         try {
             return reply.get();
         } catch (ExecutionException failed) {
@@ -214,7 +253,7 @@ record Call<R>(
         return request.build();
     }
 
-    private static String seconds(Duration time) {
+    static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.3f", Math.max(1, time.toMillis()) / 1000.0);
     }
 

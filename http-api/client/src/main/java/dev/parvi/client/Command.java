@@ -64,6 +64,12 @@ public final class Command<R extends Message> {
         return new Command<>(call.within(timeout), creator);
     }
 
+    /** Returns the call for a batch. Throws as {@link #sendAsync} does if the key is missing. */
+    Call<R> checkedCall() {
+        creator.requireMayGenerateKey(call);
+        return call;
+    }
+
     Command<Empty> withoutWaiting() {
         return new Command<>(call.withoutWaiting(), creator);
     }

@@ -28,6 +28,11 @@ final class NodeRotation {
         return current;
     }
 
+    /** Records that the attempt goes to this node, because it shares a request with others. */
+    void use(String node) {
+        current = node;
+    }
+
     /** Returns the node of the last attempt, or of the next one after {@link #leave}. */
     String current() {
         return current;

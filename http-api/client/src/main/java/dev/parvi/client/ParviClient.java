@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import dev.parvi.transcoding.Binding;
 import dev.parvi.transcoding.PathTemplate;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -44,7 +45,7 @@ public final class ParviClient implements AutoCloseable {
     /** An attempt gets half of the timeout, and the end of Cassandra's feed can take twelve seconds. */
     private static final Duration FEED_WAIT = Duration.ofSeconds(30);
 
-    private static final String PROTOBUF = "application/protobuf";
+    static final String PROTOBUF = "application/protobuf";
     private static final String JSON = "application/json";
 
     /** The limit of nodes. Protobuf's default of 100 messages is only 33 levels of JSON in a {@code Struct}. */
@@ -178,6 +179,11 @@ public final class ParviClient implements AutoCloseable {
         return new Query<>(path.call(this, id, request, replyPrototype));
     }
 
+    /** Returns an empty batch, which sends many commands and queries in one request. */
+    public Batch batch() {
+        return new Batch(this);
+    }
+
     /** Returns the command {@code Run} of a process in a form that ends when the process has started. Generated clients call it. */
     public Command<Empty> withoutWaiting(Command<?> run) {
         return run.withoutWaiting();
@@ -194,6 +200,7 @@ public final class ParviClient implements AutoCloseable {
         return new Command<>(new Call<>(
                         this,
                         new Owners.Receiver(type, id),
+                        new Call.Rpc(type + "/.delete", id, nothing),
                         "DELETE",
                         path,
                         null,
@@ -382,6 +389,11 @@ public final class ParviClient implements AutoCloseable {
         return answer;
     }
 
+    /** Blocks until the head of the response has arrived. */
+    HttpResponse<InputStream> stream(HttpRequest request) throws IOException, InterruptedException {
+        return http.send(request, BodyHandlers.ofInputStream());
+    }
+
     CompletableFuture<AttemptResponse> open(HttpRequest request, HttpResponse.BodyHandler<byte[]> handler) {
         var answer = new CompletableFuture<AttemptResponse>();
         var response = http.sendAsync(request, handler);
@@ -399,6 +411,7 @@ public final class ParviClient implements AutoCloseable {
         return new Call<>(
                 this,
                 new Owners.Receiver(type, id),
+                new Call.Rpc(type + "/" + method, id, request),
                 "POST",
                 path(type, id, method),
                 request.toByteArray(),
@@ -412,7 +425,18 @@ public final class ParviClient implements AutoCloseable {
 
     <R> Call<R> get(String path, Function<AttemptResponse, R> reading, @Nullable R otherwise) {
         return new Call<>(
-                this, null, "GET", path, null, JSON, "", Call.ANY_REVISION, options.timeout(), reading, otherwise);
+                this,
+                null,
+                null,
+                "GET",
+                path,
+                null,
+                JSON,
+                "",
+                Call.ANY_REVISION,
+                options.timeout(),
+                reading,
+                otherwise);
     }
 
     private static <R extends Message> R parse(AttemptResponse answer, R prototype) {
@@ -464,14 +488,22 @@ public final class ParviClient implements AutoCloseable {
      * @param body the field of the request that is the body, {@code *} for the whole request, or empty
      * @param responseBody the field of the reply that is the response body, or empty for the whole reply
      * @param idVariable the variable of the template with the entity's id
+     * @param rpc the name in a batch, such as {@code account/deposit}, or empty
      */
-    public record Path(String method, String template, String body, String responseBody, String idVariable) {
+    public record Path(
+            String method, String template, String body, String responseBody, String idVariable, String rpc) {
+        /** Creates a path for calls that are sent alone. */
+        public Path(String method, String template, String body, String responseBody, String idVariable) {
+            this(method, template, body, responseBody, idVariable, "");
+        }
+
         private <R extends Message> Call<R> call(ParviClient parvi, String id, Message request, R prototype) {
             var field = request.getDescriptorForType().findFieldByName(body);
             var isBinary = responseBody.isEmpty() && (field == null || Binding.isMessage(field));
             return new Call<>(
                     parvi,
                     new Owners.Receiver(template, id, PathTemplate.of(template).fill(idVariable, "*", request)),
+                    rpc.isEmpty() ? null : new Call.Rpc(rpc, id, request),
                     method,
                     target(id, request),
                     isBinary ? binary(request, field) : json(request, field),
@@ -479,7 +511,8 @@ public final class ParviClient implements AutoCloseable {
                     "",
                     Call.ANY_REVISION,
                     parvi.options.timeout(),
-                    isBinary ? answer -> parse(answer, prototype) : answer -> read(answer, prototype),
+                    // A batch has the whole reply, in binary form.
+                    answer -> answer.is(PROTOBUF) ? parse(answer, prototype) : read(answer, prototype),
                     null);
         }
 

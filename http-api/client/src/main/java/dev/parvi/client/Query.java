@@ -57,6 +57,10 @@ public final class Query<R> {
         return call.sendAsync();
     }
 
+    Call<R> call() {
+        return call;
+    }
+
     @Override
     public String toString() {
         return call.toString();

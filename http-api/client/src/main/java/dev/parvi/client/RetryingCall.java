@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,8 @@ final class RetryingCall<R> {
     private static final int CAUSES_MAX = 20;
 
     private final Call<R> call;
-    private final boolean blocks;
+    private final Mode mode;
+    private final Executor completions;
     private final ParviClient parvi;
     private final NodeRotation nodes;
     private final long startNanos = System.nanoTime();
@@ -52,8 +54,29 @@ final class RetryingCall<R> {
     private Problem latest = Problem.ofSilence("no attempt was made");
     private @Nullable Future<?> current;
 
-    RetryingCall(Call<R> call, boolean blocks) {
-        this.blocks = blocks;
+    private State state = State.OPEN;
+    private long notBeforeNanos = startNanos;
+
+    enum Mode {
+        ASYNC,
+        /** The caller waits for the result. */
+        BLOCKING,
+        /** A batch sends the attempts, and reports their ends. */
+        IN_BATCH
+    }
+
+    enum State {
+        OPEN,
+        /** The call has an outcome, or has started its process. */
+        SETTLED,
+        /** The call has ended, and may still take effect or be sent again. */
+        ABANDONED
+    }
+
+    /** @param completions runs the callbacks of the result */
+    RetryingCall(Call<R> call, Mode mode, Executor completions) {
+        this.mode = mode;
+        this.completions = completions;
         this.call = call;
         this.parvi = call.parvi();
         this.nodes = new NodeRotation(parvi.nodes(), call.receiver());
@@ -67,42 +90,66 @@ final class RetryingCall<R> {
             if (failure instanceof CancellationException) onUnknown(false);
             cancel();
         });
-        attempt();
+        if (mode != Mode.IN_BATCH) attempt();
         return result;
     }
 
-    /** A delay may end late, so the remaining time is checked first. */
-    private synchronized void attempt() {
-        if (result.isDone()) return;
-        var left = left();
-        if (left.isNegative() || left.isZero()) {
+    Call<R> call() {
+        return call;
+    }
+
+    synchronized State state() {
+        return state == State.OPEN && result.isDone() ? State.ABANDONED : state;
+    }
+
+    /** Returns how long the next attempt must wait. */
+    synchronized Duration pause() {
+        return Duration.ofNanos(notBeforeNanos - System.nanoTime());
+    }
+
+    synchronized String selectNode() {
+        return nodes.select();
+    }
+
+    /** Returns false if the call has ended or must wait. A delay may end late, so the remaining time is checked first. */
+    synchronized boolean mayAttempt() {
+        if (state() != State.OPEN) return false;
+        if (!left().isPositive()) {
             giveUp();
-            return;
+            return false;
         }
         var obstacle = parvi.nodes().obstacle();
-        if (obstacle.isPresent()) {
-            latest = Problem.ofSilence(obstacle.get());
-            after(Backoff.OBSTACLE);
-            return;
-        }
+        if (obstacle.isEmpty()) return true;
+        latest = Problem.ofSilence(obstacle.get());
+        after(Backoff.OBSTACLE);
+        return false;
+    }
+
+    synchronized void onSending(String node, Duration time) {
+        nodes.use(node);
         attempts++;
         attemptNanos = System.nanoTime();
-        var time = Backoff.attempt(left);
         attemptEndNanos = attemptNanos + time.toNanos();
+    }
+
+    private synchronized void attempt() {
+        if (!mayAttempt()) return;
+        var time = Backoff.attempt(left());
+        onSending(nodes.select(), time);
         HttpRequest request;
         try {
-            request = call.request(nodes.select(), time, unchanged);
+            request = call.request(nodes.current(), time, unchanged);
         } catch (RuntimeException noToken) {
             fail(noToken);
             return;
         }
-        var answer = blocks ? parvi.exchangeForWaiting(request) : parvi.exchange(request);
+        var answer = mode == Mode.BLOCKING ? parvi.exchangeForWaiting(request) : parvi.exchange(request);
         answer.orTimeout(time.toNanos(), TimeUnit.NANOSECONDS).whenCompleteAsync(this::onEnd, parvi.executor());
         current = answer;
     }
 
-    private synchronized void onEnd(@Nullable AttemptResponse answer, @Nullable Throwable failure) {
-        if (result.isDone()) return;
+    synchronized void onEnd(@Nullable AttemptResponse answer, @Nullable Throwable failure) {
+        if (state() != State.OPEN) return;
         try {
             if (answer != null) onAnswer(answer);
             else onFailure(failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
@@ -113,7 +160,7 @@ final class RetryingCall<R> {
 
     private void onAnswer(AttemptResponse answer) {
         parvi.learn(nodes.current(), call.receiver(), answer);
-        var verdict = RetryAdvice.of(answer, call.mediaType());
+        var verdict = RetryAdvice.of(answer, mode == Mode.IN_BATCH ? "" : call.mediaType());
         if (verdict != RetryAdvice.COMPLETED && verdict != RetryAdvice.WAITING) latest = answer.problem();
         var isFinal = verdict == RetryAdvice.REFUSED || verdict == RetryAdvice.BROKEN;
         if (isFinal && latest.code().isEmpty() && parvi.nodes().areDiscovered()) {
@@ -221,6 +268,8 @@ final class RetryingCall<R> {
             giveUp();
             return;
         }
+        notBeforeNanos = System.nanoTime() + wait.toNanos();
+        if (mode == Mode.IN_BATCH) return;
         var end = new CompletableFuture<@Nullable Void>();
         end.completeOnTimeout(null, wait.toNanos(), TimeUnit.NANOSECONDS).thenRunAsync(this::attempt, parvi.executor());
         current = end;
@@ -244,21 +293,30 @@ final class RetryingCall<R> {
     }
 
     private synchronized void close() {
-        latest = Problem.ofSilence("the client was closed");
         isUnknown |= attempts > 0;
+        giveUp("the client was closed");
+    }
+
+    synchronized void giveUp(String reason) {
+        if (state() != State.OPEN) return;
+        latest = Problem.ofSilence(reason);
         giveUp();
     }
 
     /** Runs the caller's code outside of this object's lock. */
     private void complete(Reply<R> reply) {
-        parvi.executor().execute(() -> result.complete(reply));
+        state = State.SETTLED;
+        completions.execute(() -> result.complete(reply));
     }
 
-    private void fail(RuntimeException failure) {
-        parvi.executor().execute(() -> result.completeExceptionally(failure));
+    synchronized void fail(RuntimeException failure) {
+        state = failure instanceof RejectedException || failure instanceof StillWaitingException
+                ? State.SETTLED
+                : State.ABANDONED;
+        completions.execute(() -> result.completeExceptionally(failure));
     }
 
-    private Duration left() {
+    Duration left() {
         return call.timeout().minusNanos(System.nanoTime() - startNanos);
     }
 

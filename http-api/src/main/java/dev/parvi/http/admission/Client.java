@@ -7,6 +7,9 @@ public interface Client {
     /** Records that the request is complete. From now on, the client waits for the node and not the node for the client. */
     void bodyArrived();
 
+    /** Records that a streamed response has its last bytes, after which the connection can take another request. */
+    default void streamEnds() {}
+
     /** Returns the address of the last hop, such as a proxy. */
     InetAddress address();
 

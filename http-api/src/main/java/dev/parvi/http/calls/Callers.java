@@ -104,12 +104,12 @@ public final class Callers {
 
     private void audit(Routes.Destination destination, String outcome, PendingAnswer answer) {
         var caller = answer.caller().id();
-        if (answer.hasRun() && !(destination.equals(Routes.LIVE) && isStranger(answer)))
+        if (answer.hasRun() && !(destination instanceof Routes.OtherRequest && isStranger(answer)))
             audit.write(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
         else audit.writeRefused(destination.isChange(), caller, destination.action(), destination.entity(), outcome);
     }
 
-    /** Anybody may open a stream of live values, whose paths are then checked one by one. */
+    /** Anybody may open a stream of live values or send a batch, whose parts are then checked one by one. */
     private boolean isStranger(PendingAnswer answer) {
         return settings.isClosed() && !answer.caller().isSignedIn();
     }

@@ -39,6 +39,7 @@ public record HttpSettings(
         Cors cors,
         int gzipBytesMin,
         SecuritySettings security,
+        BatchMode batches,
         boolean echoRoute,
         String serviceName) {
     public static final int OFF = -1;
@@ -100,8 +101,15 @@ public record HttpSettings(
                 new Cors(http.getStringList("cors.allowed-origins"), http.getDuration("cors.max-age")),
                 bytes(http, "gzip-bytes-min"),
                 SecuritySettings.from(config),
+                batches(http.getString("batches")),
                 http.getBoolean("echo-route"),
                 config.hasPath(SERVICE_NAME) ? config.getString(SERVICE_NAME) : "");
+    }
+
+    /** Spring and YAML turn on and off into true and false. */
+    private static BatchMode batches(String text) {
+        require(text.matches("auto|on|true|off|false"), "batches", "must be auto, on or off", text);
+        return text.equals("auto") ? BatchMode.AUTO : text.matches("on|true") ? BatchMode.ON : BatchMode.OFF;
     }
 
     private static int grpcPort(String text) {
@@ -130,6 +138,7 @@ public record HttpSettings(
                 cors,
                 gzipBytesMin,
                 security,
+                batches,
                 echoRoute,
                 serviceName);
     }
@@ -164,6 +173,14 @@ public record HttpSettings(
 
     private static void requirePositive(Duration value, String key) {
         require(!value.isNegative() && !value.isZero(), key, "must be positive", value);
+    }
+
+    /** Whether the node serves batches. */
+    public enum BatchMode {
+        /** Only if clients sign in, and every rpc has an access rule. */
+        AUTO,
+        ON,
+        OFF
     }
 
     /**

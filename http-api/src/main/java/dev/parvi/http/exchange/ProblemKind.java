@@ -113,6 +113,14 @@ public enum ProblemKind {
     }
 
     private Set<Call> sentBy(boolean isClosed) {
+        var calls = EnumSet.noneOf(Call.class);
+        calls.addAll(sentAloneBy(isClosed));
+        if (BY_REJECTION.containsValue(this)) calls.remove(Call.BATCH);
+        if (POST_PROBLEMS.contains(this)) calls.add(Call.BATCH);
+        return calls;
+    }
+
+    private Set<Call> sentAloneBy(boolean isClosed) {
         if (isClosed && this == PERMISSION_DENIED) return EnumSet.allOf(Call.class);
         if (ROUTING_PROBLEMS.contains(this)) return Set.of();
         if (this == OUTCOME_UNKNOWN) return Set.of(Call.COMMAND, Call.DELETION);

@@ -50,6 +50,8 @@ public record HttpContract(
         /** A request for the events of one entity, sent with GET, which can start with a snapshot. */
         FOLLOWING,
         /** A request for the outcome of a command, sent with GET. */
-        OUTCOME
+        OUTCOME,
+        /** A batch as a whole, sent with POST. */
+        BATCH
     }
 }

@@ -20,13 +20,15 @@ import java.util.regex.Pattern;
 public final class OpenApi {
     private static final String ABOUT = """
             A command (POST, PUT, PATCH or DELETE) may change its entity. A 2xx response means that the change is \
-            stored. A query (GET, or POST if its fields do not fit into a URL) changes nothing. Every path supports OPTIONS, and HEAD if it \
+            stored, unless the operation is marked as a note. A query (GET, or POST if its fields do not fit into a URL) changes nothing. Every path supports OPTIONS, and HEAD if it \
             supports GET. Long responses are compressed if the request contains `Accept-Encoding: gzip`.
 
             Bodies are protobuf's canonical JSON or binary form. In JSON, 64-bit numbers are strings; requests may also \
             contain numbers, and field names as in the `.proto` file. Every error is a problem with a \
             stable `code` and a flag that says whether a retry can succeed.
             """;
+    private static final String NOTE =
+            "\n\nThis is a note. What it only remembers is not durable: it can be lost, or counted twice after a retry.";
     private static final int VERSION_DIGITS = 12;
     /** A variable in a path. */
     private static final Pattern SLOT = Pattern.compile("\\{([^}]*)}");
@@ -70,6 +72,7 @@ public final class OpenApi {
         types.forEach(type -> addPaths(type, paths));
         types.forEach(type -> addChosenPaths(type, paths));
         if (!types.isEmpty()) lists.addLive(paths);
+        new BatchPath(components, parameters, responses, schemas).addTo(types, paths);
         var tags = types.stream().map(this::tag).toList();
         var shared = components.toJson();
         if (contract.isClosed())
@@ -237,7 +240,10 @@ public final class OpenApi {
                 .put("operationId", id)
                 .put("tags", List.of(type.name()))
                 .put("summary", summary(type, method))
-                .putIfAny("description", description(rpc.getFullName(), isMore))
+                .putIfAny(
+                        "description",
+                        (description(rpc.getFullName(), isMore) + (type.isNote(method) ? NOTE : "")).strip())
+                .putIf("x-note", type.isNote(method))
                 .putIf(
                         "deprecated",
                         rpc.getOptions().getDeprecated()

@@ -319,6 +319,19 @@ public final class Answers {
         return new HttpResponse(OK, with(NO_CACHE, with(VARY, with(NO_BUFFER, NO_HEADERS))), entity, PROTOCOL);
     }
 
+    /** Returns the outcomes of a batch, which proxies must not buffer. */
+    public static HttpResponse outcomes(BodyFormat format, Source<ByteString, NotUsed> chunks) {
+        return new HttpResponse(
+                OK,
+                with(NO_STORE, with(NO_BUFFER, NO_HEADERS)),
+                (ResponseEntity) HttpEntities.createChunked(format.contentType(), chunks),
+                PROTOCOL);
+    }
+
+    public static Optional<HttpProblem> problemIn(HttpResponse response) {
+        return response.getAttribute(PROBLEM);
+    }
+
     /** Returns a redirect from the root path of a node to the API explorer, with a list of the available pages. */
     public static HttpResponse start() {
         return response(FOUND, with(TO_EXPLORER, with(NO_CACHE, NO_HEADERS)), TEXT, START);

@@ -42,6 +42,13 @@ public final class PendingAnswer {
         this.filter = filter;
     }
 
+    /** Returns the answer to one call of this batch. It ends with {@link #endPart}. */
+    public PendingAnswer part() {
+        var part = new PendingAnswer(request, client, filter);
+        part.caller = caller;
+        return part;
+    }
+
     public Future<HttpResponse> future() {
         return promise.future();
     }
@@ -126,16 +133,35 @@ public final class PendingAnswer {
 
     /** Releases what the request holds, sends the response, and records it. */
     public void give(HttpResponse response) {
+        release();
+        var sent = filtered(response);
+        audit();
+        promise.success(sent);
+        record();
+    }
+
+    /** Like {@link #give}, for a call whose batch sends the response afterwards. */
+    public void endPart() {
+        release();
+        audit();
+        record();
+    }
+
+    private void release() {
         if (permit != null) permit.end();
         if (body != null) body.forget();
-        var sent = filtered(response);
+    }
+
+    private void audit() {
         try {
             // The line is queued first, so that a drain which has waited for the response finds it.
             audit.accept(outcome);
         } catch (RuntimeException | Error failure) {
             LOG.error("A response could not be audited", failure);
         }
-        promise.success(sent);
+    }
+
+    private void record() {
         try {
             if (metrics != null) metrics.onAnswered(outcome, System.nanoTime() - startedNanos);
             span.end(outcome);

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
@@ -41,7 +42,11 @@ public final class Routes {
     public static final String LIVE_PATH = "/_live";
 
     /** Each value has its own rule. */
-    public static final OtherRequest LIVE = new OtherRequest("watch live values", AccessRule.OPEN);
+    public static final OtherRequest LIVE = new OtherRequest("watch live values", AccessRule.OPEN, Allow.QUERY);
+
+    public static final String BATCH_PATH = "/_batch";
+    /** The rpc of a deletion in a batch, after the type. No path of an rpc has a dot. */
+    public static final String DELETION = ".delete";
 
     private static final String PATH_HEADER = "parvi-path";
     private static final String ANY_METHOD = "OPTIONS";
@@ -54,6 +59,10 @@ public final class Routes {
 
     private final HttpSettings.Limits limits;
     private final boolean hasChosen;
+    /** By the type and the standard path of the rpc. */
+    private final Map<String, MethodRoute> rpcs = new HashMap<>();
+
+    private final OtherRequest batch;
 
     /**
      * Builds the tree. Throws an exception if two types have the same name, two methods have the same path, or one of them uses a reserved
@@ -71,6 +80,14 @@ public final class Routes {
         hasChosen = types.values().stream().anyMatch(type -> !type.chosen().isEmpty());
         for (var page : List.of("/docs/**", "/openapi.json")) addStandard(Allow.READ, page, (request, found) -> null);
         addStandard(Allow.QUERY, LIVE_PATH, (request, found) -> LIVE);
+        types.forEach((name, type) -> {
+            type.routes().forEach(route -> rpcs.put(name + "/" + route.method().path(), route));
+            if (type.deletion() != null) rpcs.put(name + "/" + DELETION, type.deletion());
+        });
+        // Each call has its own rule. Strangers need not send a body if none permits them.
+        var isOpen = rpcs.values().stream().anyMatch(route -> route.access().isForEverybody());
+        batch = new OtherRequest("send a batch", isOpen ? AccessRule.OPEN : AccessRule.SIGNED_IN, Allow.COMMAND);
+        addStandard(Allow.COMMAND, BATCH_PATH, (request, found) -> this.batch());
         addStandard(Allow.NOTHING, "/_totals/*", (request, found) -> {
             throw unknownType(request.uri().path().tail().tail());
         });
@@ -233,6 +250,24 @@ public final class Routes {
         return routes.values().stream().anyMatch(Route::isChosen) ? Allow.of(routes.keySet()) : null;
     }
 
+    public OtherRequest batch() {
+        return batch;
+    }
+
+    /** Returns the rpc that a call of a batch names, whether it has a custom path or not. Throws a {@link Refusal} if there is none. */
+    public MethodRoute rpc(String name) {
+        var route = rpcs.get(name);
+        if (route != null) return route;
+        var type = name.split("/", 2)[0];
+        var known = rpcs.keySet().stream()
+                .filter(each -> !types.containsKey(type) || each.startsWith(type + "/"))
+                .collect(Collectors.toSet());
+        throw Refusal.ofField(
+                types.containsKey(type) ? ProblemKind.UNKNOWN_METHOD : ProblemKind.UNKNOWN_TYPE,
+                "rpc",
+                "there is no " + Text.shortened(name) + "; there is " + TypeRoutes.list(known));
+    }
+
     public Collection<TypeRoutes> types() {
         return types.values();
     }
@@ -268,11 +303,7 @@ public final class Routes {
     }
 
     /** A request that is about no single type. */
-    public record OtherRequest(String action, AccessRule access) implements Destination {
-        @Override
-        public Allow allow() {
-            return Allow.QUERY;
-        }
+    public record OtherRequest(String action, AccessRule access, Allow allow) implements Destination {
 
         @Override
         public boolean isChange() {

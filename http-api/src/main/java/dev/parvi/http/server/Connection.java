@@ -148,6 +148,11 @@ final class Connection implements Client {
         if (goesOn) enterPhase(Phase.STREAM);
     }
 
+    @Override
+    public void streamEnds() {
+        if (phase == Phase.STREAM) enterPhase(open == 0 ? Phase.IDLE : Phase.NODE);
+    }
+
     /** HTTP/1.1 emits these bytes. They are counted before the connection becomes idle, because it may then be closed at once. */
     void rendered(int bytes) {
         unread.add(bytes);

@@ -71,7 +71,7 @@ public abstract class SqlReads {
         findEntities = connection.prepareStatement(dialect.findEntities);
         var timers = "SELECT entity, name, revision, time, command FROM timer"
                 + " WHERE owner = (SELECT number FROM entity WHERE id = ?) AND ";
-        findDueTimers = connection.prepareStatement(timers + "time <= ? ORDER BY time LIMIT ?");
+        findDueTimers = connection.prepareStatement(timers + "time BETWEEN ? AND ? ORDER BY time LIMIT ?");
         findTimers = connection.prepareStatement(timers + "entity = ? ORDER BY time");
         findTimersAfter = connection.prepareStatement(timers + "(entity, name) > (?, ?) ORDER BY entity, name LIMIT ?");
         findEntries = connection.prepareStatement(
@@ -189,10 +189,11 @@ public abstract class SqlReads {
         return Optional.empty();
     }
 
-    final List<Timer> dueTimers(String owner, long untilMillis, int max) throws SQLException {
+    final List<Timer> dueTimers(String owner, long fromMillis, long untilMillis, int max) throws SQLException {
         findDueTimers.setString(1, owner);
-        findDueTimers.setLong(2, untilMillis);
-        findDueTimers.setInt(3, max);
+        findDueTimers.setLong(2, fromMillis);
+        findDueTimers.setLong(3, untilMillis);
+        findDueTimers.setInt(4, max);
         return timers(findDueTimers);
     }
 

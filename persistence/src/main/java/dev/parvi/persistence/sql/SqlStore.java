@@ -300,7 +300,12 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
         @Override
         public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
-            return readers().read(reads -> reads.dueTimers(owner, untilMillis, max));
+            return between(owner, Long.MIN_VALUE, untilMillis, max);
+        }
+
+        @Override
+        public CompletableFuture<List<Timer>> between(String owner, long fromMillis, long untilMillis, int max) {
+            return readers().read(reads -> reads.dueTimers(owner, fromMillis, untilMillis, max));
         }
 
         @Override

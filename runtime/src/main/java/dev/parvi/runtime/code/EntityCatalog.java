@@ -8,6 +8,8 @@ import java.util.zip.ZipFile;
 
 /** Finds the jars with the entities that a node runs. {@link UserCode} creates their classes. */
 public final class EntityCatalog {
+    private static final String SAMPLES = "parvi.samples";
+
     private EntityCatalog() {}
 
     /**
@@ -15,10 +17,14 @@ public final class EntityCatalog {
      * are the samples of the launcher, for users who have no entities of their own yet.
      */
     public static ClassLoader loaderOrSamples(List<Path> folders) {
-        var loader = loader(folders);
-        var samples = System.getProperty("parvi.samples", "");
-        var hasNone = folders.isEmpty() && ListedClasses.of(loader).entities().isEmpty();
-        return hasNone && !samples.isEmpty() ? loader(List.of(Path.of(samples))) : loader;
+        return loader(servesSamples(folders) ? List.of(Path.of(System.getProperty(SAMPLES))) : folders);
+    }
+
+    /** Returns whether {@link #loaderOrSamples} loads the samples of the launcher. */
+    public static boolean servesSamples(List<Path> folders) {
+        return folders.isEmpty()
+                && !System.getProperty(SAMPLES, "").isEmpty()
+                && ListedClasses.of(loader(folders)).entities().isEmpty();
     }
 
     /** Identifies the content of the jars in these folders and of their libraries. A build of the same sources has the same result. */

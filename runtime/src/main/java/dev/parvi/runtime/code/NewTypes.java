@@ -1,5 +1,7 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.core.alarms.AlarmPass;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.FirstPositions;
 import dev.parvi.core.removal.Purger;
@@ -12,6 +14,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.NamedCursor;
+import dev.parvi.protobuf.ConsumerPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +38,17 @@ final class NewTypes {
         for (var consumer : consumers) if (consumer.type().equals(type)) workers.add(consumer.name());
         if (RemovalReason.anyAppliesTo(type)) workers.add(Purger.nameOf(type.name()));
         var logs = new StoreAdapter(store);
+        if (type.alarm().isPresent()) {
+            var passed =
+                    StoreReads.get(AlarmPass.first(logs, entity)).toBuilder().setIsComplete(true);
+            StoreReads.get(FirstPositions.store(
+                    logs,
+                    AlarmWorker.nameOf(type.name()),
+                    ConsumerPosition.newBuilder()
+                            .setCursor(cursor)
+                            .setAlarms(passed)
+                            .build()));
+        }
         StoreReads.get(FirstPositions.store(logs, workers, cursor));
         StoreReads.get(RetentionPass.skipFirst(logs, type, System.currentTimeMillis()));
         if (!type.indexes().isEmpty()) indexes.onComplete(store, entity);

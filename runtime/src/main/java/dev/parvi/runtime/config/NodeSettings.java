@@ -257,4 +257,12 @@ public record NodeSettings(
             throw StartFailure.usage(AT + "log must be auto, human or json, but is \"" + name + "\".");
         }
     }
+
+    /** Returns the settings of a node for samples or tests, which serves batches unless they are turned off. */
+    public static Config withBatches(Config config) {
+        var key = "parvi.http.batches";
+        return config.getString(key).equals("auto")
+                ? config.withValue(key, ConfigValueFactory.fromAnyRef("on"))
+                : config;
+    }
 }

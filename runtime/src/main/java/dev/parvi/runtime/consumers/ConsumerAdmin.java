@@ -1,6 +1,7 @@
 package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -17,6 +18,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.protobuf.AlarmProgress;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
@@ -153,12 +155,7 @@ public final class ConsumerAdmin {
 
     private ConsumerView.Builder onlyHeld(String name, String type) {
         var view = ConsumerView.newBuilder().setName(name).setEntityType(type);
-        for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
-            int worker = workers.remove();
-            var stored = new PositionLog(store, name, worker).read().join();
-            if (Positions.isDivided(stored)) workers.addAll(Workers.partsOf(worker));
-            else stored.ifPresent(position -> view.addAllHeld(views(name, position.getHeldList())));
-        }
+        for (var position : positions.allOf(name).join()) view.addAllHeld(views(name, position.getHeldList()));
         return view;
     }
 
@@ -192,7 +189,18 @@ public final class ConsumerAdmin {
             view.setStopped(AFTER_JOURNAL);
         if (oldest != Long.MAX_VALUE && view.getStopped().isEmpty())
             view.setWaitingSince(Timestamps.fromMillis(oldest));
+        if (AlarmWorker.is(consumer) && !view.getStopped().isEmpty()) addOverdue(view);
         return view.build();
+    }
+
+    private void addOverdue(ConsumerView.Builder view) {
+        var counts = positions.allOf(view.getName()).join().stream()
+                .filter(position -> !position.getStopped().isEmpty())
+                .map(ConsumerPosition::getAlarms)
+                .toList();
+        if (!counts.isEmpty() && counts.stream().allMatch(AlarmProgress::hasOverdue))
+            view.setOverdueAlarms(
+                    counts.stream().mapToLong(AlarmProgress::getOverdue).sum());
     }
 
     /** Returns the time of the first event after the cursor, or the maximum if there is none. A long search takes several calls, and counts as a lag from its start. */
@@ -247,7 +255,12 @@ public final class ConsumerAdmin {
             int worker = positions.workerOf(consumer.name(), entity).join();
             var log = new PositionLog(store, consumer.name(), worker);
             try {
-                pending(consumer, worker, entity, log.read().join()).ifPresent(explanation::addPending);
+                var position = log.read().join();
+                // The position of an alarm's worker stays behind the events that it has handled.
+                (AlarmWorker.is(consumer)
+                                ? held(consumer.name(), entity, position)
+                                : pending(consumer, worker, entity, position))
+                        .ifPresent(explanation::addPending);
             } catch (DeliveryStore.CursorLost lost) {
                 explanation.addPending(PendingEvents.newBuilder().setConsumer(consumer.name()));
             }
@@ -359,7 +372,8 @@ public final class ConsumerAdmin {
             var type = consumer.type().name();
             // A worker that starts later would otherwise stop the consumer again.
             positions.stopAfterImport(type, Consumers.namesOf(type, consumers)).join();
-            positions.reset(name, type, toEnd).join();
+            // Alarms follow from the current states, so their worker needs no old events.
+            positions.reset(name, type, toEnd || AlarmWorker.is(consumer)).join();
             return;
         }
         positions.reset(name, toEnd).join();

@@ -50,6 +50,16 @@ class DeliveryLines implements WorkerHost.Observer {
                         command.origin().name());
     }
 
+    /** The node of the entity logs an exception with its stack. */
+    @Override
+    public void onAlarmFailed(String entity, Rejection rejection) {
+        metrics.onFailed();
+        LOG.warn(
+                "The alarm of {} has failed with {}, and is tried again",
+                entity.replaceAll("\\p{Cntrl}", "?"),
+                rejection.code());
+    }
+
     @Override
     public void onGivenUp(String event, String step, String reason) {
         metrics.onFailed();

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.Consequence;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
@@ -54,7 +55,8 @@ public final class Timelines {
 
     public Timelines(List<EventConsumer<?>> consumers, EventStore store, LongSupplier nanos) {
         this.nanos = nanos;
-        this.consumers = consumers;
+        this.consumers =
+                consumers.stream().filter(consumer -> !AlarmWorker.is(consumer)).toList();
         this.store = new StoreAdapter(store);
         this.commands = new StoredCommands(this.store);
         this.positions = new Positions(this.store);

@@ -8,6 +8,7 @@ import dev.parvi.core.positions.Workers;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.core.timers.CommandEnvelopes;
 import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
@@ -67,6 +68,11 @@ public final class Timetable {
 
     static ScheduledCommand view(String consumer, Timer timer) {
         var view = ScheduledCommand.newBuilder().setConsumer(consumer);
+        if (timer.name().equals(Timer.ALARM))
+            return view.setTime(Timestamps.fromMillis(timer.timeMillis()))
+                    .setEntity(timer.entity())
+                    .setMethod(EntityType.ALARM)
+                    .build();
         try {
             var command = CommandEnvelopes.in(timer);
             var times = CommandEnvelopes.timesOf(command);

@@ -82,9 +82,9 @@ public final class StateReplayer {
             Entity<S, E> entity, String id, int replyBytesMax) {
         var replayed = new Replay<>(entity, id);
         replayed.to(join(store.head(replayed.name)), null);
-        // The last event of a command has its outcome. Events from other systems have no method.
+        // Events from other systems have no method.
         var last = replayed.last;
-        if (!last.getMethod().isEmpty() && !last.hasOutcome() && !OwnEvents.isOwn(last))
+        if (!last.getMethod().isEmpty() && !OwnEvents.endsCommand(last))
             throw new NotServing("the last command of " + replayed.name + " is not copied completely");
         return replayed.version(replyBytesMax);
     }
@@ -180,7 +180,14 @@ public final class StateReplayer {
         CommandPipeline.Version<S, E> version(int replyBytesMax) {
             var at = pipeline.version();
             return new CommandPipeline.Version<>(
-                    at.entity(), at.id(), at.revision(), at.state(), at.isDeleted(), replyBytesMax, at.generation());
+                    at.entity(),
+                    at.id(),
+                    at.revision(),
+                    at.state(),
+                    at.isDeleted(),
+                    replyBytesMax,
+                    at.generation(),
+                    null);
         }
 
         private IllegalArgumentException removed(long revision) {

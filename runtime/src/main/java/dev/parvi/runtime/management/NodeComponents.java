@@ -14,6 +14,7 @@ import dev.parvi.runtime.config.ClusterSizeSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
+import dev.parvi.runtime.consumers.AlarmFindings;
 import dev.parvi.runtime.restore.RestoreWatch;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.tasks.LogBacklog;
@@ -47,6 +48,7 @@ public record NodeComponents(
         Limits limits,
         ClientAccess clients,
         @Nullable NodeBackup backup,
+        AlarmFindings alarms,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
     /** Starts the coordinated shutdown. Repeated calls have no effect. */
@@ -66,6 +68,7 @@ public record NodeComponents(
                 new ArrayList<>(new ClusterFindings(inStore.id(), expected).of(inStore.view(), roster, Instant.now()));
         findings.addAll(ClusterFindings.ofCode(roster, inStore.pauses()));
         findings.addAll(ClusterFindings.ofTypesWithoutCoordinator(entities.typesWithoutCoordinator()));
+        findings.addAll(alarms.current());
         findings.addAll(JvmFindings.of(LogBacklog.now(), HangingSteps.OF_PROCESS.reports()));
         return findings;
     }

@@ -70,7 +70,8 @@ function Form({ contract, operation, id, draft, onChange, isAllowed }) {
       html`
         <label>Idempotency-Key <input class="id" required pattern="[ -~]{1,256}" value=${key ?? ""} onInput=${(event) => onChange({ key: event.target.value })} /></label>
         <p class="help">
-          A repeated request with this key has no further effect. <button type="button" class="link" onClick=${() => onChange({ key: newKey() })}>Create a new key</button> for another command.
+          ${operation.isNote ? "A repeated request with this key stores no further events." : "A repeated request with this key has no further effect."}${" "}
+          <button type="button" class="link" onClick=${() => onChange({ key: newKey() })}>Create a new key</button> for another command.
         </p>
       `}
       ${operation.isDeletion &&

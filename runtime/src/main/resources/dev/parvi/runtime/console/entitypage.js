@@ -96,6 +96,7 @@ function Live({ view }) {
           ["in memory", `since ${moment(live.since)}, read in ${millis(millisOf(live.recovery))}`],
           ["revision", count(live.revision)],
           ["state", bytes(Number(live.stateBytes))],
+          ["memory", live.memoryBytes && `${bytes(Number(live.memoryBytes))}, not stored`],
           ["waiting commands", count(live.mailbox)],
           ["commands", `${count(live.commands)}, ${rate(live.commandsPerSecond)} per second, ${Math.round(live.share * 100)} % of its node`],
           ["remembered outcomes", `${live.outcomes} of ${live.outcomesMax}${live.oldestOutcome ? `, the oldest ${ago(live.oldestOutcome)}` : ""}`],

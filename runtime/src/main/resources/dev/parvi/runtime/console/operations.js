@@ -36,6 +36,7 @@ function toOperation(contract, path, method, operation, type) {
     label: operation.operationId.slice(type.length + 1).replace("delete_entity", "delete"),
     summary: [operation.summary, operation.description].filter(Boolean).join(". "),
     isQuery: method === READING,
+    isNote: Boolean(operation["x-note"]),
     isDeletion: operation.operationId === type + "_delete_entity",
     hasBody: Boolean(operation.requestBody),
     path,

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the entities that leave the memory. Caffeine keeps those that are used often and recently, so random readers do not displace them. Entities
@@ -115,6 +116,9 @@ public final class EntityCache {
         private volatile Place place = Place.LOADING;
         private volatile long bytes = ENTITY_BYTES;
         private long unmeasuredBytes;
+        private long durableBytes = ENTITY_BYTES;
+        private long memoryBytes;
+        private @Nullable StateSize memorySize;
 
         private Resident(String type, String name, Runnable leave) {
             this.type = type;
@@ -135,13 +139,21 @@ public final class EntityCache {
 
         /** @param keptBytes the outcomes that the entity keeps for retries */
         public void measure(Message state, long keptBytes) {
-            var measured = ENTITY_BYTES + stateSize.of(state) + keptBytes;
+            durableBytes = ENTITY_BYTES + stateSize.of(state) + keptBytes;
+            var measured = durableBytes + memoryBytes;
             if (place == Place.LOADING) {
                 bytes = measured;
                 loadedBytes.add(measured);
                 gate.onLoaded(type, COPIES_IN_LOAD * measured + unmeasuredBytes);
             } else if (Math.abs(measured - bytes) > bytes / 8) weigh(measured);
             unmeasuredBytes = 0;
+        }
+
+        /** Counts what the notes of a loaded entity have remembered. */
+        public void measureMemory(@Nullable Message memory) {
+            if (memorySize == null) memorySize = new StateSize();
+            memoryBytes = memory == null ? 0 : memorySize.of(memory);
+            if (Math.abs(durableBytes + memoryBytes - bytes) > bytes / 8) weigh(durableBytes + memoryBytes);
         }
 
         private void weigh(long measured) {

@@ -82,7 +82,7 @@ final class JvmNode implements TestNode {
         var loader = EntityCatalog.loaderOrSamples(
                 NodeSettings.from(layers.effective()).entityFolders());
         var started = Node.start(
-                RiskSettings.forThrowawayData(layers.effective()),
+                NodeSettings.withBatches(RiskSettings.forThrowawayData(layers.effective())),
                 UserCode.load(layers, ListedClasses.of(loader), launch.doubles()));
         node = started;
         try {

@@ -60,6 +60,11 @@ public final class UntimelyProvider implements EventStore.Provider {
         }
 
         @Override
+        public CompletableFuture<List<Timer>> between(String owner, long fromMillis, long untilMillis, int max) {
+            return real.between(owner, fromMillis, untilMillis, max);
+        }
+
+        @Override
         public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
             return real.page(owner, after, max);
         }

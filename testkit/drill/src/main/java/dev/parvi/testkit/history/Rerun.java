@@ -90,7 +90,7 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
             restored.restore(replayed.snapshot());
         }
         command.add(event);
-        if (event.hasOutcome() || OwnEvents.isOwn(event)) decide(revision);
+        if (OwnEvents.endsCommand(event)) decide(revision);
     }
 
     @Override
@@ -131,7 +131,11 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
     /** A name depends on the command's cause, which is not stored. The form of keys depends on the releases in the cluster. */
     private static List<EventRecord> withoutNames(List<EventRecord> events) {
         return events.stream()
-                .map(event -> event.toBuilder().clearName().clearShortKeys().build())
+                .map(event -> event.toBuilder()
+                        .clearName()
+                        .clearShortKeys()
+                        .clearAlarmCode()
+                        .build())
                 .toList();
     }
 
@@ -143,7 +147,11 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
         var request = requests.requestOf(name, last.getMethod(), outcome.getIdempotencyKey());
         var revision = replayed.revision() - stored.size();
         // Events before a tombstone may be missing. Without them, the command cannot be repeated.
-        if (method == null || request.isEmpty() || decided.revision() != revision) {
+        // Nor can it if it may have read the memory.
+        if (method == null
+                || request.isEmpty()
+                || decided.revision() != revision
+                || entity.type().hasNotes()) {
             for (var event : stored) decided.replay(event, ++revision);
             return stored;
         }

@@ -321,7 +321,7 @@ public final class Checks {
         return all;
     }
 
-    /** Checks the timers, and returns what the invariants get. */
+    /** Checks the timers and alarms, and returns what the invariants get. */
     public SimulatedRun atEnd(List<EventConsumer<?>> consumers, List<EventConsumer<?>> gone, long horizonMillis) {
         disturbed().forEach(timers::exempt);
         timers.atEnd(consumers, horizonMillis);
@@ -329,6 +329,8 @@ public final class Checks {
         var all = disturbed();
         all.addAll(resolved);
         for (var entity : disk.entities()) {
+            AlarmChecks.violation(application.entity(Disk.typeOf(entity)), entity, disk.history(entity), horizonMillis)
+                    .ifPresent(loop::fail);
             events.put(
                     entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
             // A consumer that a release has dropped may have left its process unfinished.

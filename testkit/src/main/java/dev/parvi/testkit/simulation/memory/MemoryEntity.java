@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation.memory;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
@@ -54,6 +55,7 @@ public abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Ar
         this.entity = new EntityName(code.type().name(), id).text();
         this.logs = logs;
         this.pipeline = CommandPipeline.of(code, id, limits);
+        pipeline.useAlarmCode(AlarmWorker.codeOf(code));
         this.sequencer = new Sequencer<>(this, pipeline);
         this.progress = new EntityProgress(this, pipeline, sequencer, this);
     }

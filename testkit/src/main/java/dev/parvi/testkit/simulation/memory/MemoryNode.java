@@ -1,6 +1,7 @@
 package dev.parvi.testkit.simulation.memory;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
@@ -77,6 +78,10 @@ public final class MemoryNode implements EntityClient {
         this.onEvent = onEvent;
         served.forEach(entity -> entities.put(entity.type().name(), entity));
         this.workers = new MemoryWorkers(store, new OwnClient(), entities, alarms);
+        AlarmWorker.addedTo(
+                        List.of(),
+                        served.stream().<EntityType<?, ?>>map(Entity::type).toList())
+                .forEach(this::add);
     }
 
     /** Adds a consumer for all later events. */
@@ -138,6 +143,11 @@ public final class MemoryNode implements EntityClient {
         settle();
     }
 
+    /** Lets all entities lose what their notes have remembered. */
+    public void loseMemory() {
+        alive.values().forEach(copy -> copy.pipeline.setMemory(null));
+    }
+
     /** Returns the live copy of an entity. */
     public CommandPipeline<?, ?> pipelineOf(String entity) {
         return copyOf(entity).pipeline;
@@ -196,6 +206,7 @@ public final class MemoryNode implements EntityClient {
                 ageAt(now(), timer.get().entity());
             }
             settle();
+            workers.requireNoFailedAlarm();
         }
     }
 

@@ -88,6 +88,7 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     private boolean hasEnded;
     final UnsettledReports unsettled = new UnsettledReports();
     private @Nullable String unsettledFailure;
+    private @Nullable AssertionError alarmFailure;
     private @Nullable Throwable failure;
     private @Nullable Throwable thrown;
 
@@ -356,6 +357,25 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
         var sentence = unsettledFailure;
         unsettledFailure = null;
         if (sentence != null) throw new AssertionError(sentence);
+    }
+
+    @Override
+    public void onAlarmFailed(String entity, Rejection rejection) {
+        alarmFailure = new AssertionError(
+                "the alarm of " + entity + " has failed: " + rejection.message(), rejection.getCause());
+    }
+
+    /** A node would try the alarm again for ever. */
+    void requireNoFailedAlarm() {
+        var failed = alarmFailure;
+        alarmFailure = null;
+        if (failed != null) throw failed;
+    }
+
+    /** Removals follow an event at once here, and need its position. */
+    @Override
+    public Duration alarmPositionLag() {
+        return Duration.ZERO;
     }
 
     void setStepLength(String step, Duration length) {

@@ -247,9 +247,9 @@ public final class Cluster {
         run.onTimer(node, delay);
     }
 
-    /** An idle worker would sleep through the next time of a timer that recurs. */
+    /** An idle worker would sleep through the next time of an alarm, or of a timer that recurs. */
     public void onPostponed(SimulatedNode node, Schedule.Postponement later) {
-        if (checks.timers().recurs(later.timer()))
+        if (later.timer().name().equals(Schedule.Timer.ALARM) || checks.timers().recurs(later.timer()))
             alertAfter(later.untilMillis() - node.millis(), later.timer().entity());
     }
 

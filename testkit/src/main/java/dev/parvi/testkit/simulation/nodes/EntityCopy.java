@@ -16,6 +16,8 @@ import java.time.Instant;
 
 /** An entity on a simulated node. It reports to the checks, and answers only while the node is known to own it. */
 final class EntityCopy extends MemoryEntity {
+    private static final int MEMORY_LOSS_PERCENT = 15;
+
     private final SimulatedNode node;
     private final Cluster cluster;
 
@@ -79,6 +81,7 @@ final class EntityCopy extends MemoryEntity {
 
     @Override
     public void answer(Pending pending, CommandOutcome outcome, int events) {
+        mayLoseMemory();
         if (outcome instanceof NotServing || node.ownership().isCertain()) {
             send(pending, outcome, events);
             return;
@@ -93,6 +96,15 @@ final class EntityCopy extends MemoryEntity {
         cluster.loop().trace(() -> node + " withholds its answer to " + Lines.of(pending.command()));
         var reason = "the node may have lost the entity";
         refuse(pending, pending.command().method().isQuery() ? new NotServing(reason) : new OutcomeUnknown(reason));
+    }
+
+    /** Only the entities with notes draw a number, so that the seeds of others keep their meaning. */
+    private void mayLoseMemory() {
+        if (pipeline.version().memory() == null
+                || !cluster.network().isFaulty()
+                || !cluster.loop().chance(MEMORY_LOSS_PERCENT)) return;
+        cluster.loop().trace(() -> node + " loses the memory of " + entity());
+        pipeline.setMemory(null);
     }
 
     private void send(Pending pending, CommandOutcome outcome, int events) {

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
@@ -136,6 +137,8 @@ public final class Operator implements ProcessConsole {
                 if (held.getReason() == HoldReason.LACKING_EVENTS) resolve(event, Positions.Resolution.FORCE);
                 unfinished = event + " is held: " + held.getFailure();
             }
+            if (AlarmWorker.isNameOf(consumer, running.type())
+                    && !position.getAlarms().getIsComplete()) unfinished = consumer + " has not completed its pass";
             if (unfinished == null
                     && disk.timersOf(Disk.ownerOf(consumer, worker)).stream()
                             .anyMatch(timer -> timer.timeMillis() <= run.horizonMillis()))

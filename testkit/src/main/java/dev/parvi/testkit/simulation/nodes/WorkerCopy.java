@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation.nodes;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.HintedReads;
 import dev.parvi.core.delivery.WorkerLoop;
@@ -8,9 +9,12 @@ import dev.parvi.core.removal.Purger;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.core.workers.Worker;
+import dev.parvi.entity.Alarms;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.testkit.simulation.checks.Delivered;
 import dev.parvi.testkit.simulation.checks.Lines;
 import dev.parvi.testkit.simulation.loop.Network;
 import java.time.Duration;
@@ -142,6 +146,19 @@ final class WorkerCopy extends SimulatedHost {
     }
 
     @Override
+    public void onPassed(Logs.Entry entry) {
+        if (AlarmWorker.isNameOf(name, type))
+            cluster.checks().onHandled(new Delivered(name, entry.log(), entry.revision()), entry);
+        else super.onPassed(entry);
+    }
+
+    /** Entities that reject their alarm would never come to rest. */
+    @Override
+    public void onAlarmFailed(String entity, Rejection rejection) {
+        loop.fail("the alarm of " + entity + " has failed: " + rejection.message());
+    }
+
+    @Override
     public void onHandledEarly() {
         loop.trace(() -> this + " has handled an event before the feed");
     }
@@ -154,7 +171,9 @@ final class WorkerCopy extends SimulatedHost {
     @Override
     public Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
         loop.trace(() -> this + " sends the timer " + Lines.of(command));
-        cluster.checks().timers().onSent(command, node);
+        if (Alarms.isCommand(command))
+            cluster.operator().onDelivery(new Delivered(name, timer.entity(), timer.revision()));
+        else cluster.checks().timers().onSent(command, node);
         return Activity.within(command.trace());
     }
 

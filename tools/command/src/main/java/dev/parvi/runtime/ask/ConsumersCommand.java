@@ -1,5 +1,6 @@
 package dev.parvi.runtime.ask;
 
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
@@ -47,6 +48,7 @@ public final class ConsumersCommand implements Callable<Integer> {
             stored outcomes; those that were never sent take effect now.
             Releases that did not store rejections and replies without events have left no outcome for such
             commands: these are decided again, on today's state, and may take effect now.""";
+    private static final String ALARMS_RUN = "The alarms are set from the current states, and the overdue ones run.";
     private static final String HELD = "  %-40s  %9s  %8s  %-12s  %s%n";
 
     @Parameters(paramLabel = "CONSUMER", arity = "0..1", description = "Only this consumer.")
@@ -80,11 +82,18 @@ public final class ConsumersCommand implements Callable<Integer> {
                     .forEach(each -> each.getHeldList().forEach(one -> held.put(one.getEntity(), one.getRevision())));
             var isAfterJournal = read(answer).getConsumersList().stream()
                     .anyMatch(each -> each.getStopped().equals(ConsumerAdmin.AFTER_JOURNAL));
+            var isAlarm = read(answer).getConsumersList().stream()
+                    .anyMatch(each -> AlarmWorker.isNameOf(each.getName(), each.getEntityType()));
             if (change.isForAll() && held.isEmpty()) out.println(json ? "{}" : "No event is held.");
             for (var entity : change.isForAll() ? held.keySet() : List.of(change.entity())) {
                 // The node refuses the revision of an event that is not held.
                 var changed = change.send(node, url, String.valueOf(name), entity, held.getOrDefault(entity, 1L));
-                out.println(json ? changed : change.result(String.valueOf(name), entity, isAfterJournal));
+                out.println(
+                        json
+                                ? changed
+                                : isAlarm && change.reset != null
+                                        ? ALARMS_RUN
+                                        : change.result(String.valueOf(name), entity, isAfterJournal));
                 out.flush();
             }
         } else if (json) out.println(answer);
@@ -117,6 +126,12 @@ public final class ConsumersCommand implements Callable<Integer> {
         if (!consumer.getStopped().isEmpty())
             out.println("  Stopped: " + consumer.getStopped().replaceAll("\\p{Cntrl}+", " ")
                     + ". Continue with: parvi consumers " + consumer.getName() + " --reset first|end");
+        if (!consumer.getStopped().isEmpty() && AlarmWorker.isNameOf(consumer.getName(), consumer.getEntityType()))
+            out.println(
+                    consumer.hasOverdueAlarms()
+                            ? "  " + TextFormats.count(consumer.getOverdueAlarms())
+                                    + " alarms were overdue when they were counted. Either reset lets them run."
+                            : "  The overdue alarms are being counted.");
         if (consumer.getHeldCount() > 0)
             out.printf(Locale.ROOT, HELD, "ENTITY", "REVISION", "ATTEMPTS", "NEXT", "FAILURE");
         consumer.getHeldList().forEach(held -> print(held, out));

@@ -125,6 +125,7 @@ final class ExplanationText {
         row(out, "in memory", "for " + TextFormats.age(live.getSince(), now) + ", " + reading(live));
         if (!node.getQuarantined().isEmpty()) row(out, "quarantined", node.getQuarantined());
         row(out, "state", TextFormats.count(live.getStateBytes()) + " bytes");
+        if (live.hasMemoryBytes()) row(out, "memory", TextFormats.count(live.getMemoryBytes()) + " bytes, not stored");
         row(
                 out,
                 "commands",

@@ -102,7 +102,10 @@ final class RunCommand implements Callable<Integer> {
 
     private int run(LayeredSettings layers, UserCode code) {
         Runtime.getRuntime().addShutdownHook(new Thread(this::drainAndHalt, "parvi-drain"));
-        var node = Node.startOnAnyStore(layers.effective(), code, stop -> stopStandby = stop);
+        var config = EntityCatalog.servesSamples(jars.folders())
+                ? NodeSettings.withBatches(layers.effective())
+                : layers.effective();
+        var node = Node.startOnAnyStore(config, code, stop -> stopStandby = stop);
         running.set(node);
         try {
             node.awaitReady();

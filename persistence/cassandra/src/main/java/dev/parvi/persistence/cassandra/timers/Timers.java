@@ -174,6 +174,11 @@ public final class Timers implements TimerStore {
         });
     }
 
+    @Override
+    public CompletableFuture<List<Timer>> between(String owner, long fromMillis, long untilMillis, int max) {
+        return due(owner, Place.before(fromMillis), untilMillis, max, Purpose.SENDING);
+    }
+
     private void sweep(String owner, OpenTimes open, long endMillis) {
         var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1, Purpose.SENDING), endMillis)
                 .thenAccept(found -> found.forEach(timer -> open.lower(timer.timeMillis())))

@@ -70,7 +70,8 @@ configs:
         management { host = "0.0.0.0", names = [node-1, node-2, node-3] }
         formation.contact-points = ["node-1:9080", "node-2:9080", "node-3:9080"]
       }
-      parvi.http.host = "0.0.0.0"
+      # Remove batches if a proxy guards paths: it cannot see inside a batch.
+      parvi.http { host = "0.0.0.0", batches = on }
       parvi.security { clients = open, operators = open }
       parvi.console.commands = on
       parvi.persistence {
