@@ -26,7 +26,8 @@ import java.util.function.BooleanSupplier;
 /** Computes the timers of one worker's entities from their current states, a page at a time. It only reads, and loads no entity. */
 public record AlarmPass(WorkerHost host, Entity<?, ?> entity, int worker) {
     private static final int PAGE = 500;
-    private static final int AT_ONCE = 8;
+    private static final int PARALLEL = 8;
+    private static final long AT_ONCE_MILLIS = 1;
 
     /** @param next empty after the last page */
     record Page(List<Change> timers, String next) {}
@@ -76,7 +77,7 @@ public record AlarmPass(WorkerHost host, Entity<?, ?> entity, int worker) {
                     // The head in a listing may include events that were never stored.
                     return Futures.atOnce(
                                     own,
-                                    AT_ONCE,
+                                    PARALLEL,
                                     each -> store.head(each.log())
                                             .thenCompose(head -> timersOf(each.log(), head))
                                             .thenAccept(timers::addAll))
@@ -96,9 +97,11 @@ public record AlarmPass(WorkerHost host, Entity<?, ?> entity, int worker) {
                         head,
                         page -> CompletableFuture.runAsync(
                                 () -> page.forEach(each -> pipeline.replay(each.event(), each.revision())), host::run)))
-                .thenApply(replayed -> Alarms.millisIn(entity.type(), pipeline.state()))
+                // Retention may have removed the events up to the head since it was read.
+                .thenApply(replayed ->
+                        pipeline.revision() < head ? AT_ONCE_MILLIS : Alarms.millisIn(entity.type(), pipeline.state()))
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof CommandPipeline.Unreplayable
-                        ? CompletableFuture.completedFuture(1L)
+                        ? CompletableFuture.completedFuture(AT_ONCE_MILLIS)
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(
                         millis -> millis == Alarms.NONE ? List.of() : List.of(AlarmWorker.timer(name, head, millis)));

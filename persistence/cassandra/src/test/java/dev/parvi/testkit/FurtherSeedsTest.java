@@ -12,6 +12,7 @@ import dev.parvi.testkit.purses.Purses;
 import dev.parvi.testkit.shop.ChanceSteps;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.simulation.application.Surroundings;
+import dev.parvi.testkit.twins.Twins;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,8 @@ final class FurtherSeedsTest {
         all.addAll(
                 withAndWithoutRoster("competition", () -> SimulationTest.shop().clients(Shop::compete)));
         all.addAll(withAndWithoutRoster("retention", Purses::simulation));
+        all.addAll(withAndWithoutRoster("alarms", Twins::seats));
+        all.add(of("memory", 1, Twins::players));
         for (var application : RingApplications.values())
             all.add(of(
                     "ring-" + application.name().toLowerCase(Locale.ROOT), 2, () -> application.simulation(Flaw.NONE)));

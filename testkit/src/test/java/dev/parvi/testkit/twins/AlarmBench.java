@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The workers of the alarm of seats in virtual time. The workers and the owners of entities can each run any release. */
 final class AlarmBench implements WorkerHost, WorkerHost.Observer {
@@ -36,7 +37,17 @@ final class AlarmBench implements WorkerHost, WorkerHost.Observer {
     /** An owner answers a worker after this time. */
     private static final long TICK_MILLIS = 50;
 
-    final DeliveryStore store = new StoreAdapter(new InMemoryStore());
+    /** Runs before each read of the events of a seat. */
+    Runnable beforeReplay = () -> {};
+
+    final DeliveryStore store = new StoreAdapter(new InMemoryStore() {
+        @Override
+        public CompletableFuture<Void> replay(
+                String entity, long from, long to, long max, Consumer<StoredEvent> onEvent) {
+            if (entity.startsWith("seat/")) beforeReplay.run();
+            return super.replay(entity, from, to, max, onEvent);
+        }
+    });
     final Positions positions = new Positions(store);
     /** The calls of a client, which take no time. */
     final SeatClient seats =

@@ -6,12 +6,16 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Timestamp;
+import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.protobuf.AlarmProgress;
+import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.FailingAlarm;
+import dev.parvi.protobuf.IdleEntity;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -94,6 +98,27 @@ final class AlarmWorkerTest {
 
         assertThat(IntStream.range(0, 1_200)).allMatch(n -> bench.expiries("s" + n) == 1 - n % 2);
         assertThat(bench.timers()).hasSize(600);
+    }
+
+    @Test
+    void the_pass_asks_an_entity_whose_events_are_removed_while_it_reads_them() {
+        reserve("s", 5);
+        var state = SeatState.newBuilder().setHold(Hold.newBuilder().setUntil(Timestamp.getDefaultInstance()));
+        var idle = Logs.event(IdleEntity.getDefaultInstance())
+                .setAlarmCode(AlarmWorker.codeOf(new Seat()))
+                .setCheckpoint(EventCheckpoint.newBuilder()
+                        .setType("twins.v1.SeatState")
+                        .setState(state.build().toByteString()));
+        bench.beforeReplay = () -> {
+            bench.beforeReplay = () -> {};
+            bench.store.append("seat/s", 1, List.of(idle.build())).join();
+            bench.store.erase("seat/s", 1).join();
+        };
+
+        bench.startWorkers(new Seat());
+        bench.pass(ofSeconds(10));
+
+        assertThat(bench.expiries("s")).isOne();
     }
 
     @Test
