@@ -48,6 +48,26 @@ test("a command takes effect once although its responses are lost", async () => 
   assert.match(newKey(), /^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
 });
 
+test("a batch has typed outcomes, and repeats only what is unanswered", async () => {
+  const lossy = await proxy((response) => response.writeHead(200).end('{"outcomes":[\n{"index":1,"status":200,"reply":{"balance":"first"}},\n'));
+  const call = (id: string, amount: string) => ({ rpc: "account/deposit", id, request: { amount } }) as const;
+
+  const [lost, answered, rejected, read] = await connect<paths>({ url: lossy }).batch([
+    call("batch-a", "5"),
+    call("batch-b", "5"),
+    call("batch-a", "-1"),
+    { rpc: "account/get", id: "batch-a" },
+  ]);
+
+  assert.deepEqual([lost.reply?.balance, lost.replayed], ["5", true]);
+  assert.equal(answered.reply?.balance, "first");
+  assert.equal(rejected.status, 400);
+  assert.equal(read.reply?.balance, "5");
+  // @ts-expect-error The request must fit the rpc.
+  const [wrong] = await connect<paths>({ url, token: () => teller }).batch([{ rpc: "account/deposit", id: "a", request: { amount: true } }]);
+  assert.equal(wrong?.status, 400);
+});
+
 test("a caller waits for the result of a process, and for a value", async () => {
   const parvi = connect<paths>({ url, token: () => bob });
   const wire = { params: { path: { id: "typed" } }, body: { from: "bob", to: "carl", amount: "200000" } };

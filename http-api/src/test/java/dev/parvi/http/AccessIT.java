@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.EntityType;
 import dev.parvi.http.exchange.HttpSettings;
-import dev.parvi.http.proto.WalletEvent;
-import dev.parvi.http.proto.WalletProto;
-import dev.parvi.http.proto.WalletState;
 import dev.parvi.http.signin.IdentityProvider;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
@@ -23,21 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The access rules of a closed client port: each path for each kind of caller. */
 class AccessIT {
     private static final IdentityProvider PROVIDER = new IdentityProvider();
-    private static final TestHttpServer SERVER =
-            new TestHttpServer(PROVIDER.settings(), List.of(WalletEntity.TYPE, type("Safe"), type("Chest")));
-
-    private static EntityType<WalletState, WalletEvent> type(String service) {
-        var descriptor = WalletProto.getDescriptor().findServiceByName(service);
-        var methods = WalletEntity.TYPE.methods().stream()
-                .filter(method -> descriptor.findMethodByName(method.name()) != null)
-                .toList();
-        return EntityType.of(
-                service.toLowerCase(java.util.Locale.ROOT),
-                descriptor,
-                WalletState.getDefaultInstance(),
-                WalletEvent.getDefaultInstance(),
-                methods);
-    }
+    private static final TestHttpServer SERVER = new TestHttpServer(
+            PROVIDER.settings(), List.of(WalletEntity.TYPE, WalletEntity.typeOf("Safe"), WalletEntity.typeOf("Chest")));
 
     @AfterAll
     static void stop() {
@@ -127,8 +110,8 @@ class AccessIT {
 
     @Test
     void refused_commands_do_not_use_up_the_rate_of_an_entity() {
-        try (var limited =
-                new TestHttpServer(PROVIDER.settings() + "parvi.http.rates.entity-max = 0.01", List.of(type("Safe")))) {
+        try (var limited = new TestHttpServer(
+                PROVIDER.settings() + "parvi.http.rates.entity-max = 0.01", List.of(WalletEntity.typeOf("Safe")))) {
             var otherUser = "Bearer " + PROVIDER.token("bob");
             var owner = "Bearer " + PROVIDER.token("alice");
             for (var i = 0; i < 3; i++)
@@ -157,7 +140,7 @@ class AccessIT {
 
     @Test
     void rules_do_not_apply_to_an_open_port() {
-        try (var open = new TestHttpServer("", List.of(type("Safe")))) {
+        try (var open = new TestHttpServer("", List.of(WalletEntity.typeOf("Safe")))) {
             assertThat(open.post("/safe/alice/deposit", "{}").statusCode()).isEqualTo(200);
             assertThat(open.get("/safe/alice/events").statusCode()).isEqualTo(200);
             assertThat(open.contract.document().toString()).doesNotContain("unauthenticated");
@@ -167,7 +150,7 @@ class AccessIT {
     @Test
     void a_mistake_in_a_rule_is_reported_with_its_file_and_rpc() {
         var settings = HttpSettings.from(ConfigFactory.load());
-        assertThatThrownBy(() -> HttpApiServer.openApi(List.of(type("Misruled")), settings))
+        assertThatThrownBy(() -> HttpApiServer.openApi(List.of(WalletEntity.typeOf("Misruled")), settings))
                 .hasMessageContainingAll("parvi.http.test.Misruled.Get in parvi/http/test/wallet.proto", "principal");
     }
 }

@@ -111,4 +111,18 @@ final class WalletEntity extends Entity<WalletState, WalletEvent> {
     private static Balance balance(WalletState state) {
         return Balance.newBuilder().setBalance(state.getBalance()).build();
     }
+
+    /** Returns the type of another service of {@code wallet.proto}. */
+    static EntityType<WalletState, WalletEvent> typeOf(String service) {
+        var descriptor = WalletProto.getDescriptor().findServiceByName(service);
+        var methods = WalletEntity.TYPE.methods().stream()
+                .filter(method -> descriptor.findMethodByName(method.name()) != null)
+                .toList();
+        return EntityType.of(
+                service.toLowerCase(java.util.Locale.ROOT),
+                descriptor,
+                WalletState.getDefaultInstance(),
+                WalletEvent.getDefaultInstance(),
+                methods);
+    }
 }

@@ -40,6 +40,18 @@ abstract class TimerConformance extends EntityWalkConformance {
     }
 
     @Test
+    void current_alarms_are_found_behind_overdue_ones() {
+        var overdue = new Timer("a", Timer.ALARM, 1, SOON - 2 * 3_600_000, ByteString.EMPTY);
+        var current = new Timer("b", Timer.ALARM, 1, SOON + 1_000, ByteString.EMPTY);
+        change(Change.set(overdue), Change.set(current), Change.set(timer("c", "end", 1, 2_000)));
+
+        assertThat(get(store.timers().between(OWNER, SOON + 1_000, SOON + 1_999, 10)))
+                .containsExactly(current);
+        assertThat(get(store.timers().between(OWNER, SOON, SOON + 2_000, 1))).containsExactly(current);
+        assertThat(due(1_000)).containsExactly(overdue, current);
+    }
+
+    @Test
     void a_timer_with_a_time_in_the_past_is_due_at_once() {
         change(Change.set(timer("a", "end", 1, -2 * 3_600_000)));
         assertThat(due(-3_500_000)).extracting(Timer::name).containsExactly("end");

@@ -85,6 +85,24 @@ final class EntityGeneratorTest {
     }
 
     @Test
+    void an_alarm_needs_one_timestamp_and_a_note_needs_memory() {
+        var remedy = "; name a timestamp of TwinState, as in {alarm: \"expires_at\"}";
+
+        assertThat(generate("mistakes/unfit_twin.proto")
+                        .getError()
+                        .replace("mistakes/unfit_twin.proto:", "")
+                        .lines())
+                .containsExactly(
+                        "6 mistakes",
+                        "13: alarm: TwinState has no field \"due\"" + remedy,
+                        "14: rpc Change is a note, but Lamp has no memory; remove the mark, or name a message as {memory: \"...\"} in the option (parvi.v1.entity)",
+                        "18: alarm: \"times\" is not a single google.protobuf.Timestamp" + remedy,
+                        "19: rpc Get is marked both as a note and as a query; remove one of the marks",
+                        "26: alarm: \"at.seconds\" is not a single google.protobuf.Timestamp" + remedy,
+                        "26: the memory \"Flow\" is neither a message of package mistakes.unfit_twin nor a full name; write message Flow {} or correct the name; a message of another package needs its import");
+    }
+
+    @Test
     void all_mistakes_are_reported_at_once_and_nothing_is_generated() {
         var response = generate("mistakes/several.proto", "mistakes/own_path.proto");
 
@@ -191,10 +209,10 @@ final class EntityGeneratorTest {
 
         assertThat(client)
                 .contains(
-                        "return parvi.command(new ParviClient.Path(\"POST\", \"/v1/{thing}/changes\", \"*\", \"\", \"thing\"),"
+                        "return parvi.command(new ParviClient.Path(\"POST\", \"/v1/{thing}/changes\", \"*\", \"\", \"thing\", \"thing/change\"),"
                                 + " id, command, Reply.getDefaultInstance());")
                 .contains(
-                        "return parvi.query(new ParviClient.Path(\"GET\", \"/v1/{thing}\", \"\", \"\", \"thing\"), id, query,"
+                        "return parvi.query(new ParviClient.Path(\"GET\", \"/v1/{thing}\", \"\", \"\", \"thing\", \"thing/get\"), id, query,"
                                 + " Reply.getDefaultInstance());");
     }
 

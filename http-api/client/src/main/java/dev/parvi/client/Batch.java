@@ -96,7 +96,7 @@ public final class Batch {
     public CompletableFuture<List<RuntimeException>> sendAsync() {
         requireUnsent();
         isSent = true;
-        Executor completions = new SerialExecutor(parvi.executor())::execute;
+        Executor completions = new SerialExecutor(parvi.executor())::run;
         var calls = added.stream()
                 .<RetryingCall<?>>map(each -> start(each, completions))
                 .toList();

@@ -63,6 +63,7 @@ class HttpSettingsTest {
                         new HttpSettings.Cors(List.of(), Duration.ofMinutes(10)),
                         1024,
                         SecuritySettings.from(ConfigFactory.defaultReference()),
+                        HttpSettings.BatchMode.AUTO,
                         false,
                         ""));
     }
@@ -120,6 +121,7 @@ class HttpSettingsTest {
                         22,
                         SecuritySettings.from(ConfigFactory.parseString("parvi.http.principal-header = X")
                                 .withFallback(ConfigFactory.defaultReference())),
+                        HttpSettings.BatchMode.AUTO,
                         true,
                         ""));
     }

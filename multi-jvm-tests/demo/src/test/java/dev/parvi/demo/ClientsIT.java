@@ -132,7 +132,7 @@ final class ClientsIT {
                     "BOB",
                     Caller.of("bob").token());
 
-            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 16", "fail 0");
+            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 17", "fail 0");
         }
     }
 

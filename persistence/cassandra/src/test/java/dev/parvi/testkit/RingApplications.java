@@ -6,6 +6,7 @@ import dev.parvi.testkit.purses.Purses;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.simulation.RingDisk;
 import dev.parvi.testkit.simulation.application.Surroundings;
+import dev.parvi.testkit.twins.Twins;
 
 /** The applications of the testkit's simulations, on the Cassandra store. */
 public enum RingApplications {
@@ -15,6 +16,7 @@ public enum RingApplications {
     RETENTION,
     ERASURES,
     PROCESSES,
+    ALARMS,
     COPIES;
 
     public Simulation simulation(Flaw flaw) {
@@ -25,6 +27,7 @@ public enum RingApplications {
             case RETENTION -> Purses.simulation();
             case ERASURES -> Club.simulation();
             case PROCESSES -> ProcessSimulationTest.errands();
+            case ALARMS -> Twins.seats();
             case COPIES -> SimulationTest.shop().breaking(Surroundings::alwaysRecover);
         };
         return simulation.breaking(RingDisk.with(flaw));

@@ -1,15 +1,15 @@
 package dev.parvi.samples.sensors;
 
+import static dev.parvi.entity.Times.instant;
+import static dev.parvi.entity.Times.timestamp;
+
 import com.google.protobuf.Empty;
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.NoteEffect;
 import dev.parvi.entity.ReadEffect;
 import dev.parvi.entity.Settings;
 import java.time.Duration;
-import java.time.Instant;
 
 /** Keeps its readings in memory, and stores them once in a period. After two periods without a stored report, the sensor gets a last chance. */
 public final class Sensor extends SensorEntity {
@@ -28,7 +28,7 @@ public final class Sensor extends SensorEntity {
         if (!state.getMissed() && now.isBefore(instant(state.getHeardAt()).plus(period)))
             return remember(readings).done();
         return remember(readings)
-                .persist(heard(readings, stamp(now), stamp(now.plus(period.multipliedBy(2)))))
+                .persist(heard(readings, timestamp(now), timestamp(now.plus(period.multipliedBy(2)))))
                 .done();
     }
 
@@ -37,7 +37,7 @@ public final class Sensor extends SensorEntity {
     protected Effect<Empty> alarm(SensorState state, CommandContext context) {
         var isOnTime = context.time().isBefore(instant(state.getCheckAt()).plus(lastChance));
         if (state.getMissed() && isOnTime) return persist(fellSilent()).done();
-        return persist(missed(stamp(context.time().plus(lastChance)))).done();
+        return persist(missed(timestamp(context.time().plus(lastChance)))).done();
     }
 
     @Override
@@ -77,13 +77,5 @@ public final class Sensor extends SensorEntity {
                 .setLowest(before.hasCurrent() ? Math.min(celsius, before.getLowest()) : celsius)
                 .setHighest(before.hasCurrent() ? Math.max(celsius, before.getHighest()) : celsius)
                 .build();
-    }
-
-    private static Instant instant(Timestamp time) {
-        return Instant.ofEpochMilli(Timestamps.toMillis(time));
-    }
-
-    private static Timestamp stamp(Instant time) {
-        return Timestamps.fromMillis(time.toEpochMilli());
     }
 }

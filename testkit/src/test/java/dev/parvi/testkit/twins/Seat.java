@@ -1,17 +1,16 @@
 package dev.parvi.testkit.twins;
 
 import com.google.protobuf.Empty;
-import com.google.protobuf.Timestamp;
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.Times;
 
 class Seat extends SeatEntity {
     @Override
     protected Effect<Empty> reserve(SeatState state, Terms terms, CommandContext context) {
-        var until = context.time().plusSeconds(terms.getSeconds());
-        var time = Timestamp.newBuilder().setSeconds(until.getEpochSecond()).setNanos(until.getNano());
-        return persist(held(time.build(), terms)).done();
+        return persist(held(Times.timestamp(context.time().plusSeconds(terms.getSeconds())), terms))
+                .done();
     }
 
     @Override
