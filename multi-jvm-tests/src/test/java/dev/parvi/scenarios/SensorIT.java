@@ -85,8 +85,7 @@ final class SensorIT {
 
             for (var silences = 1; silences <= 2; silences++) {
                 eventually().until(() -> api.get("/sensor/s1").path("silent").asBoolean());
-                assertThat(api.get("/sensor/s1/events").findValuesAsText("type"))
-                        .filteredOn(type -> type.endsWith("FellSilent"))
+                assertThat(api.get("/sensor/s1/events").findValues("fellSilent"))
                         .hasSize(silences);
                 report(api, 20);
             }

@@ -5,7 +5,6 @@ import static dev.parvi.http.openapi.OutcomePaths.text;
 
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EntityType.Method;
-import dev.parvi.http.openapi.HttpContract.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,11 +46,9 @@ record BatchPath(Components components, RequestParameters parameters, Responses 
                 .put("requestBody", body)
                 .put(
                         "responses",
-                        responses.with(
-                                OutcomePaths.response(
-                                        "One outcome for each call, in any order.",
-                                        components.schema("parvi.BatchOutcomes", () -> response)),
-                                Call.BATCH));
+                        responses.ofBatch(OutcomePaths.response(
+                                "One outcome for each call, in any order.",
+                                components.schema("parvi.BatchOutcomes", () -> response))));
         paths.put("/_batch", new JsonObject().put("post", operation));
     }
 
