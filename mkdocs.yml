@@ -39,6 +39,7 @@ nav:
   - Build:
       - project.md
       - consumers.md
+      - twins.md
       - steps.md
       - process-reference.md
       - tasks.md
@@ -56,6 +57,7 @@ nav:
       - pekko-journal.md
   - Call:
       - http.md
+      - batches.md
       - streams.md
       - grpc.md
       - java-client.md

@@ -61,7 +61,7 @@ test("a batch has typed outcomes, and repeats only what is unanswered", async ()
 
   assert.deepEqual([lost.reply?.balance, lost.replayed], ["5", true]);
   assert.equal(answered.reply?.balance, "first");
-  assert.equal(rejected.status, 400);
+  assert.equal(rejected.status, 422);
   assert.equal(read.reply?.balance, "5");
   // @ts-expect-error The request must fit the rpc.
   const [wrong] = await connect<paths>({ url, token: () => teller }).batch([{ rpc: "account/deposit", id: "a", request: { amount: true } }]);

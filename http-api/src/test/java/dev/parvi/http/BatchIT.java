@@ -59,7 +59,7 @@ final class BatchIT {
                         "{'rpc':'wallet/.delete','id':'own'}",
                         "{'rpc':'wallet/get','id':'own'}"));
 
-        assertThat(statuses(outcomes)).containsExactly(200, 400, 400, 400, 500, 404, 400, 412, 200, 200, 204, 410);
+        assertThat(statuses(outcomes)).containsExactly(200, 422, 400, 400, 500, 404, 400, 412, 200, 200, 204, 410);
         assertThat(outcomes.get(2).at("/problem/detail").asText()).contains("amont");
         assertThat(outcomes.get(8).at("/reply/balance").asInt()).isEqualTo(5);
         assertThat(outcomes.get(8).path("revision").asInt()).isOne();
@@ -197,19 +197,22 @@ final class BatchIT {
     @Test
     void by_default_a_node_serves_batches_only_if_its_own_rules_guard_every_rpc() {
         try (var provider = new IdentityProvider()) {
-            assertThat(statusOfBatch("", WalletEntity.typeOf("Chest"))).isEqualTo(404);
-            assertThat(statusOfBatch(provider.settings(), WalletEntity.typeOf("Safe")))
+            assertThat(statusOfBatch(provider, "", WalletEntity.typeOf("Chest")))
                     .isEqualTo(404);
-            assertThat(statusOfBatch(provider.settings(), WalletEntity.typeOf("Chest")))
+            assertThat(statusOfBatch(provider, provider.settings(), WalletEntity.typeOf("Safe")))
+                    .isEqualTo(404);
+            assertThat(statusOfBatch(provider, provider.settings(), WalletEntity.typeOf("Chest")))
                     .isEqualTo(200);
-            assertThat(statusOfBatch("parvi.http.batches = off\n" + provider.settings(), WalletEntity.typeOf("Chest")))
+            assertThat(statusOfBatch(
+                            provider, "parvi.http.batches = off\n" + provider.settings(), WalletEntity.typeOf("Chest")))
                     .isEqualTo(404);
         }
     }
 
-    private static int statusOfBatch(String settings, EntityType<?, ?> type) {
+    private static int statusOfBatch(IdentityProvider provider, String settings, EntityType<?, ?> type) {
         try (var server = new TestHttpServer(settings, List.of(type))) {
-            return server.post("/_batch", bodyOf(List.of())).statusCode();
+            return server.post("/_batch", bodyOf(List.of()), "Authorization", "Bearer " + provider.token("ann"))
+                    .statusCode();
         }
     }
 

@@ -32,8 +32,11 @@ final class ContractCheck {
     ContractCheck(String openApi) {
         document = read(openApi);
         // The document allows additional fields, because clients should tolerate new ones. This check refuses them.
+        // An outcome of a batch has further fields, by its rpc.
+        var partial = document.at("/components/schemas/parvi.BatchOutcome");
         for (var schema : document.path("components").path("schemas"))
-            if (schema.has("properties")) ((ObjectNode) schema).put("additionalProperties", false);
+            if (schema.has("properties") && !schema.equals(partial))
+                ((ObjectNode) schema).put("additionalProperties", false);
         schemas = SchemaRegistry.withDefaultDialect(
                 SpecificationVersion.DRAFT_2020_12, builder -> builder.schemas(Map.of(HERE, document.toString())));
     }

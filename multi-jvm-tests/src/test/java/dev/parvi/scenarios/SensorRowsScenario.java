@@ -27,6 +27,7 @@ final class SensorRowsScenario {
         try (var server = PostgresServer.startNew()) {
             var arguments = new ArrayList<>(SensorLoad.arguments(PERIOD));
             arguments.addAll(List.of(
+                    "--set=parvi.persistence.auto-migrate=on",
                     "--set=parvi.persistence.store=" + server.url(),
                     "--set=parvi.persistence.postgres.password-file=" + server.passwordFile()));
             try (var cluster = TestCluster.start(folder, 1, arguments);

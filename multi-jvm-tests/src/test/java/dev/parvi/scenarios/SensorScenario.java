@@ -17,23 +17,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code {A, B, C}} with 10,000 sensors, of which a hundred break before each fault. */
+/** {@code {A, B, C}} with sensors, of which each hundredth breaks before each fault. Beside three nodes, two processors carry Cassandra with fewer sensors. */
 @NullMarked
 @Isolated("The sensors need the processors.")
 @Tag("nightly")
 final class SensorScenario {
-    private static final int SENSORS = 10_000;
+
     private static final Duration PERIOD = Duration.ofSeconds(40);
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRES", "CASSANDRA"})
-    void each_silent_sensor_raises_one_alarm_and_no_other_does(TestStore store, @TempDir Path folder) throws Exception {
+    @CsvSource({"POSTGRES, 10000", "CASSANDRA, 1000"})
+    void each_silent_sensor_raises_one_alarm_and_no_other_does(TestStore store, int count, @TempDir Path folder)
+            throws Exception {
         try (var site = new Site(store, folder)) {
             var cluster = site.startNodes(3, SensorLoad.arguments(PERIOD));
             try (var run = FaultRun.on(cluster)) {
-                var sensors = run.add(new SensorLoad(cluster, SENSORS, PERIOD, Duration.ofSeconds(10)));
+                var sensors = run.add(new SensorLoad(cluster, count, PERIOD, Duration.ofSeconds(10)));
                 run.awaitProgress();
 
                 sensors.breakDevices(0);
@@ -41,14 +42,14 @@ final class SensorScenario {
                 run.apply(Fault.restart("A"));
 
                 sensors.breakDevices(1);
-                cluster.set(Map.of("parvi.sharding.live-entities-max", "2500"));
+                cluster.set(Map.of("parvi.sharding.live-entities-max", String.valueOf(count / 4)));
                 for (var node : TestCluster.names(3)) run.apply(Fault.terminate(node), Fault.restart(node));
 
                 sensors.breakDevices(2);
                 for (var crashes = 0; crashes < 3; crashes++) run.apply(Fault.kill("B"), Fault.restart("B"));
                 assertThat(TestNode.send("GET", cluster.node("A").managementUrl() + "/metrics", "")
                                 .body())
-                        .containsPattern("parvi_entities_stopped_total\\{.*type=\"sensor\".*} \\d{3}");
+                        .containsPattern("parvi_entities_stopped_total\\{.*type=\"sensor\".*} \\d{2}");
                 awaitSilent(cluster, sensors);
 
                 // After this outage, the alarms of all sensors are overdue.

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-final class BatchIT {
+final class BatchRetryIT {
     @Test
     void only_unanswered_calls_are_repeated_and_they_keep_their_keys() throws Exception {
         try (var server = HostileServer.playing(
