@@ -19,6 +19,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +117,23 @@ final class BatchIT {
             server.entities.release();
             assertThat(lines.next()).startsWith("{\"index\":0,");
             assertThat(lines.next()).startsWith("{\"index\":1,");
+        }
+    }
+
+    @Test
+    void calls_wait_behind_their_own_batch_while_it_makes_progress() {
+        try (var server = new TestHttpServer(ON
+                        + "parvi.http { requests-max = 1, requests-min = 1, queue-wait = 2s, request-timeout = 60s }");
+                var timer = Executors.newSingleThreadScheduledExecutor()) {
+            server.entities.from(Delivery.HELD);
+            var _ = timer.scheduleWithFixedDelay(server.entities::release, 0, 100, TimeUnit.MILLISECONDS);
+
+            var outcomes = send(
+                    server,
+                    IntStream.range(0, 30).mapToObj(n -> deposit("cold" + n, 1)).toList());
+
+            assertThat(statuses(outcomes)).containsOnly(200);
+            assertThat(server.entities.stored()).isEqualTo(30);
         }
     }
 

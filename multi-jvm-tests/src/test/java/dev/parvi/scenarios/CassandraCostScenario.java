@@ -44,9 +44,7 @@ class CassandraCostScenario {
 
     @Test
     void a_quiet_node_and_a_wire_take_few_statements(@TempDir Path folder) throws IOException {
-        var audited = CassandraOptions.standard()
-                .with("audit_logging_options", "{enabled: true, logger: [{class_name: FileAuditLogger}]}");
-        try (var ring = CassandraServers.start(1, folder.resolve("cassandra"), audited, progress -> {});
+        try (var ring = startAudited(folder);
                 var cluster = TestCluster.start(folder, 1, List.of("--set=" + STORE + "=" + migrated(ring)))) {
             var log = folder.resolve("cassandra/node-1/logs/cassandra.log");
             var api = NodeApi.of(cluster.node("A"));
@@ -74,7 +72,13 @@ class CassandraCostScenario {
         }
     }
 
-    private static String migrated(CassandraServers ring) {
+    static CassandraServers startAudited(Path folder) {
+        var audited = CassandraOptions.standard()
+                .with("audit_logging_options", "{enabled: true, logger: [{class_name: FileAuditLogger}]}");
+        return CassandraServers.start(1, folder.resolve("cassandra"), audited, progress -> {});
+    }
+
+    static String migrated(CassandraServers ring) {
         var url = "cassandra://" + ring.contactPoint().getHostString() + ":"
                 + ring.contactPoint().getPort() + "/parvi";
         EventStore.migrate(ConfigFactory.parseMap(Map.of(STORE, url)).withFallback(ConfigFactory.load()));

@@ -69,7 +69,7 @@ final class SensorIT {
     /** The workers of the first store never run, so the export has the alarm in the state alone. */
     private void runInCopy(TestStore from, TestStore to) throws Exception {
         var export = folder.resolve("export").toString();
-        var times = SensorLoad.arguments(Duration.ofSeconds(3));
+        var times = SensorLoad.arguments(Duration.ofSeconds(2));
         try (var old = new Site(from, folder.resolve("old"));
                 var copy = new Site(to, folder.resolve("copy"))) {
             var paused = new ArrayList<>(times);

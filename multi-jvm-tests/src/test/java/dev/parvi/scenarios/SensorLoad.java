@@ -63,10 +63,11 @@ final class SensorLoad extends Workload {
         }
     }
 
-    /** Returns the options of nodes on which the period and the last chance have this length. */
+    /** Returns the options of nodes on which the period and the last chance have this length. The silence has two and a half periods. */
     static List<String> arguments(Duration period) {
         return List.of(
                 "--set=sensors.period=" + period.toSeconds() + "s",
+                "--set=sensors.silence=" + period.toMillis() * 5 / 2 + "ms",
                 "--set=sensors.last-chance=" + period.toSeconds() + "s");
     }
 
@@ -108,12 +109,16 @@ final class SensorLoad extends Workload {
                 devices.stream().allMatch(device -> device.isBroken || device.acknowledged.ceilingKey(now) != null);
     }
 
+    long events() {
+        return devices.stream().mapToLong(device -> device.revision).sum();
+    }
+
     long readings() {
         return devices.stream().mapToLong(device -> device.acknowledged.size()).sum();
     }
 
     /** @param delays from the last acknowledged reading of each broken sensor to its alarm, in milliseconds
-     * @param starved alarms of working sensors, whose readings a slow machine has not taken for a period and a last chance */
+     * @param starved alarms of working sensors, whose readings a slow machine has not taken for two and a half periods */
     record Alarms(long events, LongSummaryStatistics delays, long starved) {}
 
     /** Requires each acknowledged event, one last alarm of each broken sensor, and no alarm soon after a reading. */
@@ -127,7 +132,7 @@ final class SensorLoad extends Workload {
             assertThat(head).as("the revision of %s", device.id).isGreaterThanOrEqualTo(device.revision);
             for (long alarm : alarms)
                 assertThat(device.acknowledged
-                                .tailMap(alarm - 2 * period.toMillis() + 1)
+                                .tailMap(alarm - period.toMillis() * 5 / 2 + 1)
                                 .values())
                         .as("the readings of %s before its alarm", device.id)
                         .allMatch(answered -> answered >= alarm);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("nightly")
 final class SensorScenario {
 
-    private static final Duration PERIOD = Duration.ofSeconds(40);
+    private static final Duration PERIOD = Duration.ofSeconds(30);
 
     @ParameterizedTest
     @CsvSource({"POSTGRES, 10000", "CASSANDRA, 1000"})
@@ -52,6 +52,7 @@ final class SensorScenario {
                         .containsPattern("parvi_entities_stopped_total\\{.*type=\"sensor\".*} \\d{2}");
                 awaitSilent(cluster, sensors);
 
+                cluster.set(Map.of("parvi.sharding.live-entities-max", "auto"));
                 // After this outage, the alarms of all sensors are overdue.
                 for (var node : TestCluster.names(3)) cluster.apply(Fault.kill(node));
                 Thread.sleep(PERIOD.multipliedBy(3));

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -132,6 +133,9 @@ public final class Batches {
         /** A part that has the budget alone may exceed it, so a batch has a limit of its own. */
         private final AtomicLong longBytes = new AtomicLong();
 
+        /** The calls that have reached their entities. */
+        private final AtomicInteger served = new AtomicInteger();
+
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
         Batch(
@@ -193,17 +197,35 @@ public final class Batches {
 
         /** Returns whether the call has an outcome that a repetition would not change. */
         private CompletableFuture<Boolean> run(int index) {
-            var part = answer.part();
-            return Futures.done().thenCompose(begun -> send(index, part)).handle((response, failure) -> {
-                var given = failure == null ? withinBudget(response, part) : problem(Failures.cause(failure), part);
-                part.endPart();
-                add(index, given);
-                return Answers.problemIn(given)
+            return admitted(index).thenApply(response -> {
+                add(index, response);
+                return Answers.problemIn(response)
                         .map(HttpProblem::kind)
                         .filter(kind ->
                                 kind.isRetryable() && kind != ProblemKind.STILL_RUNNING || kind == ProblemKind.INTERNAL)
                         .isEmpty();
             });
+        }
+
+        /** A call that has waited in vain behind the other calls of its batch queues again. So a node that is only cold refuses no part of a lone batch. */
+        private CompletableFuture<HttpResponse> admitted(int index) {
+            var part = answer.part();
+            var before = served.get();
+            return Futures.done()
+                    .thenCompose(begun -> send(index, part))
+                    .handle((response, failure) -> {
+                        var given =
+                                failure == null ? withinBudget(response, part) : problem(Failures.cause(failure), part);
+                        part.endPart();
+                        if (failure == null) served.incrementAndGet();
+                        var isOverloaded = Answers.problemIn(given)
+                                .filter(problem -> problem.kind() == ProblemKind.OVERLOADED)
+                                .isPresent();
+                        return failure != null && isOverloaded && served.get() > before
+                                ? admitted(index)
+                                : CompletableFuture.completedFuture(given);
+                    })
+                    .thenCompose(last -> last);
         }
 
         private CompletableFuture<HttpResponse> send(int index, PendingAnswer part) {

@@ -11,13 +11,15 @@ import dev.parvi.entity.ReadEffect;
 import dev.parvi.entity.Settings;
 import java.time.Duration;
 
-/** Keeps its readings in memory, and stores them once in a period. After two periods without a stored report, the sensor gets a last chance. */
+/** Keeps its readings in memory, and stores them once in a period. After a longer time without a stored report, the sensor gets a last chance. */
 public final class Sensor extends SensorEntity {
     private final Duration period;
+    private final Duration silence;
     private final Duration lastChance;
 
     public Sensor(Settings settings) {
         period = settings.duration("sensors.period", Duration.ofMinutes(5));
+        silence = settings.duration("sensors.silence", Duration.ofMinutes(12));
         lastChance = settings.duration("sensors.last-chance", Duration.ofMinutes(1));
     }
 
@@ -28,16 +30,17 @@ public final class Sensor extends SensorEntity {
         if (!state.getMissed() && now.isBefore(instant(state.getHeardAt()).plus(period)))
             return remember(readings).done();
         return remember(readings)
-                .persist(heard(readings, timestamp(now), timestamp(now.plus(period.multipliedBy(2)))))
+                .persist(heard(readings, timestamp(now), timestamp(now.plus(silence))))
                 .done();
     }
 
-    /** The nodes may have been down, so that the sensor could not report. Only a last chance that ends on time proves its silence. */
+    /** The nodes may have been down, so that the sensor could not report. So a late alarm begins the silence again, and only one on time ends a last chance. */
     @Override
     protected Effect<Empty> alarm(SensorState state, CommandContext context) {
         var isOnTime = context.time().isBefore(instant(state.getCheckAt()).plus(lastChance));
         if (state.getMissed() && isOnTime) return persist(fellSilent()).done();
-        return persist(missed(timestamp(context.time().plus(lastChance)))).done();
+        var checkAt = context.time().plus(isOnTime ? lastChance : silence);
+        return persist(missed(timestamp(checkAt))).done();
     }
 
     @Override

@@ -50,7 +50,7 @@ final class SensorTest {
     void a_sensor_falls_silent_once_until_it_reports_again() {
         sensor.when("Report", reading(20, 1));
 
-        assertThat(sensor.after(ofMinutes(11).minus(ofSeconds(1))).state().getSilent())
+        assertThat(sensor.after(ofMinutes(13).minus(ofSeconds(1))).state().getSilent())
                 .isFalse();
         assertThat(sensor.after(ofSeconds(1)).state().getSilent()).isTrue();
         sensor.after(ofHours(1)).thenNoEvents();
@@ -58,10 +58,10 @@ final class SensorTest {
     }
 
     @Test
-    void an_outage_during_the_last_chance_gives_another_one() {
-        sensor.when("Report", reading(20, 1)).after(ofMinutes(10)).afterOutage(ofHours(1));
+    void an_outage_during_the_last_chance_begins_the_silence_again() {
+        sensor.when("Report", reading(20, 1)).after(ofMinutes(12)).afterOutage(ofHours(1));
 
-        assertThat(sensor.after(ofSeconds(59)).state().getSilent()).isFalse();
+        assertThat(sensor.after(ofMinutes(11)).state().getSilent()).isFalse();
         assertThat(sensor.when("Report", reading(20, 2))
                         .after(ofMinutes(5))
                         .state()
