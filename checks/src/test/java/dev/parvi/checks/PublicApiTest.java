@@ -72,7 +72,8 @@ class PublicApiTest {
             "persistence.DamagedRecord");
 
     /** The offered top-level classes that are newer than the baseline. */
-    private static final List<String> ADDED = List.of("process.Secret");
+    private static final List<String> ADDED =
+            List.of("client.Batch", "entity.NoteEffect", "entity.Times", "process.Secret");
 
     /** The members of the baseline that the manual does not show and that are deleted, in the notation of japicmp. */
     private static final List<String> REMOVED = List.of(
@@ -97,6 +98,7 @@ class PublicApiTest {
             "entity.KeySpelling",
             "entity.KeyTimes",
             "entity.MessageBytes",
+            "entity.Alarms",
             "entity.Origin",
             "entity.OutcomeKinds",
             "entity.OutcomeRecords",

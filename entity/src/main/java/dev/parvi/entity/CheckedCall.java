@@ -7,7 +7,6 @@ import dev.parvi.entity.util.MemoryErrors;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.threads.ThreadRole;
 import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One call of an entity's code on one version, with the checks of its request, its events and its reply. It changes nothing. */
@@ -66,12 +65,7 @@ record CheckedCall<S extends Message, E extends Message>(Version<S, E> version, 
     /** Calls the entity's code, which may throw any exception. */
     NoteEffect<?> decide() {
         var context = new CommandContext(
-                version.id(),
-                version.shownRevision(),
-                command.principal(),
-                now,
-                command.roles(),
-                Optional.ofNullable(version.memory()));
+                version.id(), version.shownRevision(), command.principal(), now, command.roles(), version.memory());
         CommandContext.forgetReads();
         if (command.request() instanceof InnerQuery)
             return InnerQueries.answer(command, version.state(), inner -> version.answer(inner, now));

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a command, for decisions that depend on it. Event methods do not get a context, because a replay must not depend on the
@@ -22,10 +23,15 @@ import java.util.Optional;
  * @param principal the principal on whose behalf the command runs; empty if the caller is not authenticated
  * @param time the wall-clock time of the node when the command reached its entity. It may be earlier than that of the previous command
  * @param roles those with which the principal has signed in; empty for consumers and timers
- * @param memory what the last note has remembered. The generated method {@code memory(context)} returns it with its type
+ * @param remembered what the last note has remembered, or null. The generated method {@code memory(context)} returns it with its type
  */
 public record CommandContext(
-        String entityId, long revision, String principal, Instant time, List<String> roles, Optional<Message> memory) {
+        String entityId,
+        long revision,
+        String principal,
+        Instant time,
+        List<String> roles,
+        @Nullable Message remembered) {
     /** Present on threads whose code has read the time, the principal or the memory since {@link #forgetReads}. */
     private static final ThreadLocal<Boolean> READ = new ThreadLocal<>();
 
@@ -36,13 +42,18 @@ public record CommandContext(
 
     /** Creates the context of an entity without memory. */
     public CommandContext(String entityId, long revision, String principal, Instant time, List<String> roles) {
-        this(entityId, revision, principal, time, roles, Optional.empty());
+        this(entityId, revision, principal, time, roles, null);
     }
 
     @Override
-    public Optional<Message> memory() {
+    public @Nullable Message remembered() {
         READ.set(true);
-        return memory;
+        return remembered;
+    }
+
+    /** Returns what the last note has remembered, unless that is lost. */
+    public Optional<Message> memory() {
+        return Optional.ofNullable(remembered());
     }
 
     @Override

@@ -115,7 +115,7 @@ public final class EntityType<S extends Message, E extends Message> {
     private final Map<String, Method> methods;
     private final Map<String, String> comments;
     private final JsonCheck jsonCheck;
-    private final Optional<AlarmField> alarm;
+    private final @Nullable AlarmField alarm;
     private final Set<String> notes;
 
     private EntityType(
@@ -139,7 +139,7 @@ public final class EntityType<S extends Message, E extends Message> {
         this.indexes = ListIndex.of(ListIndex.Root.of(service, initialState.getDescriptorForType()));
         this.methods = methods;
         this.comments = comments;
-        this.alarm = AlarmField.of(service, initialState.getDescriptorForType());
+        this.alarm = AlarmField.of(service, initialState.getDescriptorForType()).orElse(null);
         this.notes = service.getMethods().stream()
                 .filter(rpc -> rpc.getOptions().getExtension(OptionsProto.note))
                 .map(MethodDescriptor::getName)
@@ -215,7 +215,7 @@ public final class EntityType<S extends Message, E extends Message> {
      * @hidden
      */
     public Optional<AlarmField> alarm() {
-        return alarm;
+        return Optional.ofNullable(alarm);
     }
 
     /** Returns the messages that an {@code Any} may contain, together with all others of their files and imports. */
@@ -270,7 +270,7 @@ public final class EntityType<S extends Message, E extends Message> {
     public @Nullable Method method(String rpcName) {
         if (rpcName.equals(READ_METHOD.name())) return READ_METHOD;
         if (isProcess && PROCESS_METHODS.containsKey(rpcName)) return PROCESS_METHODS.get(rpcName);
-        if (rpcName.equals(ALARM)) return alarm.isPresent() ? ALARM_METHOD : null;
+        if (rpcName.equals(ALARM)) return alarm != null ? ALARM_METHOD : null;
         if (rpcName.equals(CHECKPOINT_METHOD.name())) return retention.keep() == null ? null : CHECKPOINT_METHOD;
         if (rpcName.equals(EXPIRY_METHOD.name())) return retention.expireAfter() == null ? null : EXPIRY_METHOD;
         return rpcName.equals(DELETION) ? deletion().orElse(null) : methods.get(rpcName);

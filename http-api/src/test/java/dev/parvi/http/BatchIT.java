@@ -53,7 +53,6 @@ final class BatchIT {
                         "{'rpc':'wallet/deposit','id':'own','request':{'amont':1}}",
                         "{'rpc':'wallet/refuse','id':'own','request':{'field':'a b'}}",
                         "{'rpc':'wallet/break','id':'broken'}",
-                        "{'rpc':'wallet/fly','id':'own'}",
                         "{'rpc':'wallet/get'}",
                         "{'rpc':'wallet/deposit','id':'own','request':{'amount':1},'ifRevision':7}",
                         "{'rpc':'wallet/get','id':'own'}",
@@ -61,10 +60,19 @@ final class BatchIT {
                         "{'rpc':'wallet/.delete','id':'own'}",
                         "{'rpc':'wallet/get','id':'own'}"));
 
-        assertThat(statuses(outcomes)).containsExactly(200, 422, 400, 400, 500, 404, 400, 412, 200, 200, 204, 410);
+        assertThat(statuses(outcomes)).containsExactly(200, 422, 400, 400, 500, 400, 412, 200, 200, 204, 410);
         assertThat(outcomes.get(2).at("/problem/detail").asText()).contains("amont");
-        assertThat(outcomes.get(8).at("/reply/balance").asInt()).isEqualTo(5);
-        assertThat(outcomes.get(8).path("revision").asInt()).isOne();
+        assertThat(outcomes.get(7).at("/reply/balance").asInt()).isEqualTo(5);
+        assertThat(outcomes.get(7).path("revision").asInt()).isOne();
+    }
+
+    @Test
+    void an_unknown_rpc_fails_alone() throws Exception {
+        var body = bodyOf(List.of("{'rpc':'wallet/fly','id':'flying'}", deposit("flying", 1)));
+
+        var answer = SERVER.http.send(request(SERVER, body.getBytes(UTF_8)).build(), BodyHandlers.ofString());
+
+        assertThat(answer.body()).contains("there is no wallet/fly", "\"balance\":\"1\"");
     }
 
     @Test

@@ -139,14 +139,12 @@ final class SensorLoad extends Workload {
             events += head;
             all += alarms.size();
             if (!device.isBroken) continue;
-            var last = device.acknowledged.lastKey();
-            var later = alarms.stream()
-                    .filter(alarm -> alarm > device.acknowledged.get(last))
-                    .toList();
+            var last = device.acknowledged.lastEntry();
+            var later = alarms.stream().filter(alarm -> alarm > last.getValue()).toList();
             assertThat(later)
                     .as("the alarms of %s after its last reading", device.id)
                     .hasSize(1);
-            delays.accept(later.getFirst() - last);
+            delays.accept(later.getFirst() - last.getKey());
         }
         return new Alarms(events, delays, all - delays.getCount());
     }

@@ -87,8 +87,9 @@ class OpenApiTest {
     @Test
     void every_method_of_every_type_is_there() {
         assertThat(DOCUMENT.path("paths").propertyStream().map(path -> path.getKey()))
-                .hasSize(41)
+                .hasSize(42)
                 .contains(
+                        "/_batch",
                         "/driver",
                         "/driver/{id}",
                         "/driver/{id}/commands/{key}",

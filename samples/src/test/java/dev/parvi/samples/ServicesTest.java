@@ -20,6 +20,7 @@ final class ServicesTest {
                         "playback",
                         "reminder",
                         "ride",
+                        "sensor",
                         "transfer",
                         "wire");
     }

@@ -488,10 +488,14 @@ public final class ParviClient implements AutoCloseable {
      * @param body the field of the request that is the body, {@code *} for the whole request, or empty
      * @param responseBody the field of the reply that is the response body, or empty for the whole reply
      * @param idVariable the variable of the template with the entity's id
-     * @param rpc the name in a batch, such as {@code account/deposit}
+     * @param rpc the name in a batch, such as {@code account/deposit}, or empty
      */
     public record Path(
             String method, String template, String body, String responseBody, String idVariable, String rpc) {
+        /** Creates a path for calls that are sent alone. */
+        public Path(String method, String template, String body, String responseBody, String idVariable) {
+            this(method, template, body, responseBody, idVariable, "");
+        }
 
         private <R extends Message> Call<R> call(ParviClient parvi, String id, Message request, R prototype) {
             var field = request.getDescriptorForType().findFieldByName(body);
@@ -499,7 +503,7 @@ public final class ParviClient implements AutoCloseable {
             return new Call<>(
                     parvi,
                     new Owners.Receiver(template, id, PathTemplate.of(template).fill(idVariable, "*", request)),
-                    new Call.Rpc(rpc, id, request),
+                    rpc.isEmpty() ? null : new Call.Rpc(rpc, id, request),
                     method,
                     target(id, request),
                     isBinary ? binary(request, field) : json(request, field),

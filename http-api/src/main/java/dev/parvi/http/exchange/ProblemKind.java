@@ -116,7 +116,7 @@ public enum ProblemKind {
         var calls = EnumSet.noneOf(Call.class);
         calls.addAll(sentAloneBy(isClosed));
         if (BY_REJECTION.containsValue(this)) calls.remove(Call.BATCH);
-        if (POST_PROBLEMS.contains(this)) calls.add(Call.BATCH);
+        if (POST_PROBLEMS.contains(this) || this == UNKNOWN_PATH) calls.add(Call.BATCH);
         return calls;
     }
 

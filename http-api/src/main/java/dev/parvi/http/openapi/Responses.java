@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Describes the responses of a call: the reply, 304, and each problem. */
 final class Responses {
     private static final String PROBLEM = "parvi.http.Problem";
-    private static final int NOT_FOUND = 404;
+
     private static final int NOT_SERVING = 503;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int OUTCOME_UNKNOWN = 504;
@@ -66,8 +66,7 @@ final class Responses {
 
     JsonObject ofBatch(JsonObject success) {
         var headers = new JsonObject().put("Cache-Control", caching(CacheControl.OF_A_COMMAND));
-        return with(success.put("headers", headers), Call.BATCH)
-                .put("404", components.response("Problem404", () -> problems(NOT_FOUND)));
+        return with(success.put("headers", headers), Call.BATCH);
     }
 
     /** Returns the successful response and the problems. */

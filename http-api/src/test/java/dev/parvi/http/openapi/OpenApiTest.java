@@ -41,7 +41,7 @@ class OpenApiTest {
 
         assertThat(read.getMessages()).isEmpty();
         assertThat(read.getOpenAPI().getSpecVersion()).hasToString("V31");
-        assertThat(read.getOpenAPI().getPaths()).hasSize(9);
+        assertThat(read.getOpenAPI().getPaths()).hasSize(10);
     }
 
     @Test
@@ -204,7 +204,8 @@ class OpenApiTest {
                         "get /shop/events shop_all_events",
                         "get /shop/{id}/commands/{key} shop_commands_key",
                         "get /shop shop_list_ids",
-                        "get /_live _live");
+                        "get /_live _live",
+                        "post /_batch _batch");
     }
 
     @Test

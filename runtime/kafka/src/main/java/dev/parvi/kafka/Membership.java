@@ -48,7 +48,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private final GroupOffsets offsets;
     private final MemberTopics topics;
     private final RecordFetcher fetcher;
-    private final Map<TopicPartition, Batch> batches = new HashMap<>();
+    private final Map<TopicPartition, PartitionBatch> batches = new HashMap<>();
     /** The finished batches whose dead letters are not written yet. Their partitions wait, and nothing else does. */
     private final Map<TopicPartition, RejectedBatch> rejected = new HashMap<>();
 
@@ -78,16 +78,16 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         var ends = offsets.takeMoved();
         ends.keySet().removeIf(partition -> batches.containsKey(partition) || rejected.containsKey(partition));
         ends.putAll(received.nextOffsets());
-        var begun = new ArrayList<Batch>();
+        var begun = new ArrayList<PartitionBatch>();
         ends.forEach((partition, next) -> {
-            var batch = new Batch(
+            var batch = new PartitionBatch(
                     received.records(partition),
                     next,
                     topics.versionOf(partition.topic()).renewedMillis());
             batches.put(partition, batch);
             begun.add(batch);
         });
-        if (!batches.isEmpty() && ownedFor().compareTo(OWNED.dividedBy(2)) > 0) commit(batches, Batch::begin);
+        if (!batches.isEmpty() && ownedFor().compareTo(OWNED.dividedBy(2)) > 0) commit(batches, PartitionBatch::begin);
         begun.forEach(batch -> sender.send(batch, this::isOwner));
         commitFinished(batches);
         rejected.values().removeIf(RejectedBatch::advance);
@@ -133,12 +133,12 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         consumer.resume(free);
     }
 
-    private void commitFinished(Map<TopicPartition, Batch> some) {
-        var finished = only(some, Batch::isFinished);
+    private void commitFinished(Map<TopicPartition, PartitionBatch> some) {
+        var finished = only(some, PartitionBatch::isFinished);
         var clean = only(finished, batch -> batch.deadLetters().isEmpty());
-        if (!clean.isEmpty() && commit(clean, Batch::next)) {
+        if (!clean.isEmpty() && commit(clean, PartitionBatch::next)) {
             batches.keySet().removeAll(clean.keySet());
-            clean.values().forEach(Batch::onCommitted);
+            clean.values().forEach(PartitionBatch::onCommitted);
         }
         only(finished, batch -> !batch.deadLetters().isEmpty()).forEach((partition, batch) -> {
             batches.remove(partition);
@@ -149,14 +149,16 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         });
     }
 
-    private static Map<TopicPartition, Batch> only(Map<TopicPartition, Batch> some, Predicate<Batch> wanted) {
+    private static Map<TopicPartition, PartitionBatch> only(
+            Map<TopicPartition, PartitionBatch> some, Predicate<PartitionBatch> wanted) {
         var those = new HashMap<>(some);
         those.values().removeIf(wanted.negate());
         return those;
     }
 
     /** Returns whether the offsets were committed. Otherwise they can be committed later, unless the partitions have moved. */
-    private boolean commit(Map<TopicPartition, Batch> some, Function<Batch, OffsetAndMetadata> offset) {
+    private boolean commit(
+            Map<TopicPartition, PartitionBatch> some, Function<PartitionBatch, OffsetAndMetadata> offset) {
         var begin = System.nanoTime();
         try {
             consumer.commitSync(toCommit(some, offset), COMMIT_MAX);
@@ -168,7 +170,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> toCommit(
-            Map<TopicPartition, Batch> some, Function<Batch, OffsetAndMetadata> offset) {
+            Map<TopicPartition, PartitionBatch> some, Function<PartitionBatch, OffsetAndMetadata> offset) {
         var all = new HashMap<TopicPartition, OffsetAndMetadata>();
         some.forEach((partition, batch) -> all.put(partition, offsets.toCommit(partition, offset.apply(batch))));
         return all;
@@ -184,7 +186,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         var moving = new HashMap<>(batches);
         moving.keySet().retainAll(partitions);
-        moving.values().forEach(Batch::close);
+        moving.values().forEach(PartitionBatch::close);
         moving.values().forEach(batch -> batch.awaitEnd(RecordClient.ATTEMPT_MAX));
         commitFinished(moving);
         batches.keySet().removeAll(partitions);
@@ -214,7 +216,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         try {
             consumer.close(CloseOptions.timeout(CLOSE_MAX));
         } finally {
-            batches.values().forEach(Batch::close);
+            batches.values().forEach(PartitionBatch::close);
             deadLetters.values().forEach(DeadLetters::close);
         }
     }

@@ -32,7 +32,7 @@ record RecordClient(
         String key,
         Instant time,
         String traceparent,
-        Batch batch,
+        PartitionBatch batch,
         BooleanSupplier isOwner,
         Executor threads,
         Map<String, Integer> sentTo,
@@ -46,7 +46,7 @@ record RecordClient(
             String key,
             Instant time,
             String traceparent,
-            Batch batch,
+            PartitionBatch batch,
             BooleanSupplier isOwner,
             Executor threads) {
         this(entities, key, time, traceparent, batch, isOwner, threads, new ConcurrentHashMap<>(), new ListPages());

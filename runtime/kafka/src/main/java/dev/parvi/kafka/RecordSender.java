@@ -29,7 +29,7 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
     private static final int TRACEPARENT_MAX = 128;
 
     /** Starts to send the records. The batch ends when all outcomes are known, or after it was closed. */
-    void send(Batch batch, BooleanSupplier isOwner) {
+    void send(PartitionBatch batch, BooleanSupplier isOwner) {
         var last = new HashMap<String, CompletableFuture<Void>>();
         for (var record : batch.records()) {
             try {
@@ -48,7 +48,10 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
     }
 
     private CompletableFuture<Void> send(
-            ConsumerRecord<byte[], byte[]> record, RecordMapping.Work work, Batch batch, BooleanSupplier isOwner) {
+            ConsumerRecord<byte[], byte[]> record,
+            RecordMapping.Work work,
+            PartitionBatch batch,
+            BooleanSupplier isOwner) {
         if (batch.isClosed()) {
             batch.giveUp();
             return DONE;

@@ -17,7 +17,7 @@ final class RejectedBatch {
     private static final Duration LOOK_UP_MAX = Duration.ofMillis(500);
 
     private final TopicPartition partition;
-    private final Batch batch;
+    private final PartitionBatch batch;
     private final OffsetAndMetadata next;
     private final DeadLetters writer;
     private final Consumer<?, ?> consumer;
@@ -28,7 +28,7 @@ final class RejectedBatch {
     /** Begins the first attempt. */
     RejectedBatch(
             TopicPartition partition,
-            Batch batch,
+            PartitionBatch batch,
             OffsetAndMetadata next,
             DeadLetters writer,
             Consumer<?, ?> consumer) {

@@ -64,9 +64,9 @@ class RecordSenderTest {
         return batch.deadLetters().stream().map(DeadLetter::reason).toList();
     }
 
-    private Batch send(Executor callbacks, RecordHandler handler) {
+    private PartitionBatch send(Executor callbacks, RecordHandler handler) {
         var record = new ConsumerRecord<>("payments", 0, 7, new byte[0], new byte[0]);
-        var batch = new Batch(List.of(record), new OffsetAndMetadata(8), 0);
+        var batch = new PartitionBatch(List.of(record), new OffsetAndMetadata(8), 0);
         new RecordSender(Map.of("payments", RecordMapping.of(handler)), entities, Runnable::run, callbacks)
                 .send(batch, () -> true);
         return batch;

@@ -10,12 +10,17 @@ import dev.parvi.entity.NoteEffect;
 import dev.parvi.entity.ReadEffect;
 import dev.parvi.entity.Settings;
 import java.time.Duration;
+import java.util.Map;
 
 /** Keeps its readings in memory, and stores them once in a period. After a longer time without a stored report, the sensor gets a last chance. */
 public final class Sensor extends SensorEntity {
     private final Duration period;
     private final Duration silence;
     private final Duration lastChance;
+
+    public Sensor() {
+        this(Settings.of(Map.of()));
+    }
 
     public Sensor(Settings settings) {
         period = settings.duration("sensors.period", Duration.ofMinutes(5));

@@ -6,16 +6,14 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
-import dev.parvi.entity.Settings;
 import dev.parvi.entity.Times;
 import dev.parvi.testkit.EntityScenario;
 import dev.parvi.testkit.Simulation;
 import java.time.Instant;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class SensorTest {
-    private final Sensor code = new Sensor(Settings.of(Map.of()));
+    private final Sensor code = new Sensor();
     private final EntityScenario<SensorState, SensorEvent> sensor = EntityScenario.of(code);
 
     @Test

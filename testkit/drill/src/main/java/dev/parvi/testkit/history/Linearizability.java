@@ -117,8 +117,8 @@ public final class Linearizability {
                 case KEEP -> "did not find " + expected;
             };
             var span = isUnknown()
-                    ? "begun at " + Times.text(begunNanos) + ", outcome unknown"
-                    : Times.text(begunNanos) + " to " + Times.text(endedNanos);
+                    ? "begun at " + HistoryTimes.text(begunNanos) + ", outcome unknown"
+                    : HistoryTimes.text(begunNanos) + " to " + HistoryTimes.text(endedNanos);
             return client + " " + what + " (" + span + ")";
         }
     }

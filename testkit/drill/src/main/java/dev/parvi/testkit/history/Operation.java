@@ -145,8 +145,8 @@ public final class Operation {
     }
 
     private String span() {
-        var begun = Times.text(begunNanos);
-        return end == End.OPEN ? "begun at " + begun : begun + " to " + Times.text(endedNanos);
+        var begun = HistoryTimes.text(begunNanos);
+        return end == End.OPEN ? "begun at " + begun : begun + " to " + HistoryTimes.text(endedNanos);
     }
 
     /** The kinds of operations. */

@@ -3,8 +3,8 @@ package dev.parvi.testkit.history;
 import java.util.Locale;
 
 /** Formats times as seconds since the history began. */
-final class Times {
-    private Times() {}
+final class HistoryTimes {
+    private HistoryTimes() {}
 
     static String text(long nanos) {
         return String.format(Locale.ROOT, "%.6f s", nanos / 1e9);

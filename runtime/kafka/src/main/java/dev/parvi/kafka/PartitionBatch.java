@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /** Records of one partition whose offset is committed when all of them are finished. Thread-safe. */
-final class Batch {
+final class PartitionBatch {
     /** How far the time of a record may be in the future. Kafka 4 accepts an hour by default. Stored keys depend on it. */
     private static final Duration AHEAD_MAX = Duration.ofDays(1);
 
@@ -24,7 +24,7 @@ final class Batch {
     private volatile boolean isIncomplete;
     private volatile long progressNanos = System.nanoTime();
 
-    Batch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, long renewedMillis) {
+    PartitionBatch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, long renewedMillis) {
         this.records = records;
         this.next = next;
         this.renewedMillis = renewedMillis;
