@@ -52,16 +52,18 @@ test("a batch has typed outcomes, and repeats only what is unanswered", async ()
   const lossy = await proxy((response) => response.writeHead(200).end('{"outcomes":[\n{"index":1,"status":200,"reply":{"balance":"first"}},\n'));
   const call = (id: string, amount: string) => ({ rpc: "account/deposit", id, request: { amount } }) as const;
 
-  const [lost, answered, rejected, read] = await connect<paths>({ url: lossy }).batch([
+  const [lost, answered, rejected, read, unread] = await connect<paths>({ url: lossy }).batch([
     call("batch-a", "5"),
     call("batch-b", "5"),
-    call("batch-a", "-1"),
+    call("batch-d", "-1"),
     { rpc: "account/get", id: "batch-a" },
+    { rpc: "account/get", id: "batch-c", ifRevision: "9" },
   ]);
 
   assert.deepEqual([lost.reply?.balance, lost.replayed], ["5", true]);
   assert.equal(answered.reply?.balance, "first");
-  assert.equal(rejected.status, 422);
+  assert.equal(rejected.problem?.code, "outcome-unknown");
+  assert.equal(unread.status, 412);
   assert.equal(read.reply?.balance, "5");
   // @ts-expect-error The request must fit the rpc.
   const [wrong] = await connect<paths>({ url, token: () => teller }).batch([{ rpc: "account/deposit", id: "a", request: { amount: true } }]);

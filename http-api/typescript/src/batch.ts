@@ -34,6 +34,7 @@ interface AnyOutcome {
   status: number;
   key?: string;
   problem?: Problem;
+  query?: boolean;
   processEnded?: boolean;
   retryAfter?: number;
 }
@@ -143,9 +144,9 @@ function ofProxy(status: number): Problem {
   return status >= 500 || status === 408 ? unknown(detail) : { status, code: "", detail, retryable: status === 429 };
 }
 
-/** A rejection says nothing about an earlier attempt, unless the key belongs to another command, or the rejection is the result of a process. */
+/** A rejection says nothing about an earlier attempt, unless the call is a query, the key belongs to another command, or the rejection is the result of a process. */
 function finalOutcome({ index, call: { rpc, key }, mayBeStored, last }: Open): AnyOutcome {
-  if (last && (!last.problem || last.processEnded || last.problem.code === "key-reused")) return last;
+  if (last && (!last.problem || last.query || last.processEnded || last.problem.code === "key-reused")) return last;
   if (mayBeStored) return { index, rpc, key, status: 504, problem: unknown(`it may have been executed: ${last?.problem?.detail ?? "no response"}`) };
   return last ?? { index, rpc, key, status: 503, problem: { status: 503, code: "not-serving", detail: "it was not sent", retryable: true } };
 }

@@ -46,12 +46,14 @@ public final class Alarms {
                 .orElse(NONE);
     }
 
-    /** Returns what the last event between two states says about the alarm. A later time needs no timer, because the earlier timer finds it. */
-    static long change(EntityType<?, ?> type, Message before, Message after) {
+    /** Returns what the last event between two states says about the alarm. A later time needs no timer, because the earlier timer finds it.
+     *
+     * @param mayHaveFailed whether the earlier time has passed without its alarm. Its timer then waits for the next attempt, which may be after the new time */
+    static long change(EntityType<?, ?> type, Message before, Message after, boolean mayHaveFailed) {
         var from = millisIn(type, before);
         var to = millisIn(type, after);
         if (to == NONE) return from == NONE ? NONE : CLEARED;
-        return from == NONE || to < from ? to : NONE;
+        return from == NONE || to < from || to > from && mayHaveFailed ? to : NONE;
     }
 
     /** Returns the command with the cause that names its events. After a restore, the same alarm gives them the same names. */

@@ -45,8 +45,7 @@ final class CommandExecution<S extends Message, E extends Message> {
         if (early != null) return new Decision.Answer(early);
         if (command.method().isDeletion()) return delete();
         if (OwnEvents.isCommand(command)) return appendOwn();
-        if (Alarms.isCommand(command)
-                && Alarms.timeIn(type, before.state()).map(now::isBefore).orElse(true))
+        if (Alarms.isCommand(command) && !isAlarmDue())
             return new Decision.Answer(
                     new CommandOutcome.Completed(before.shownRevision(), nextAlarm(before.state()), false));
         try (var ignored = ContextLoader.of(before.entity().getClass())) {
@@ -78,6 +77,12 @@ final class CommandExecution<S extends Message, E extends Message> {
                             + command.method().name() + " must store an event first"));
         pipeline.setMemory(note.memory());
         return decision;
+    }
+
+    private boolean isAlarmDue() {
+        return Alarms.timeIn(type, before.state())
+                .filter(time -> !now.isBefore(time))
+                .isPresent();
     }
 
     private NextAlarm nextAlarm(S state) {
@@ -136,6 +141,9 @@ final class CommandExecution<S extends Message, E extends Message> {
         if (expires && isRunningProcess())
             return new Decision.Answer(
                     Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs, and has no timer"));
+        if (expires && Alarms.timeIn(type, before.state()).isPresent())
+            return new Decision.Answer(Rejection.of(
+                    Rejection.Code.FAILED_PRECONDITION, "the entity has an alarm, whose timer is not set yet"));
         var next = expires ? type.initialState() : before.state();
         return append(List.of(command.request()), next, Empty.getDefaultInstance(), expires);
     }
@@ -156,7 +164,8 @@ final class CommandExecution<S extends Message, E extends Message> {
         var builders = records(name, events);
         var last = builders.get(events.size() - 1);
         if (outcome != null) last.setOutcome(outcome);
-        if (type.alarm().isPresent()) last.setAlarmMillis(Alarms.change(type, before.state(), next));
+        if (type.alarm().isPresent())
+            last.setAlarmMillis(Alarms.change(type, before.state(), next, isAlarmDue() && !Alarms.isCommand(command)));
         // The principal may be what is erased. A retry is recognised by its digest.
         if (forgets && outcome != null) last.setOutcome(OutcomeRecords.in(last.build()));
         if (forgets) last.setForgotten(after).clearPrincipal();

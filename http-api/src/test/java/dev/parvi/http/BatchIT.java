@@ -25,28 +25,30 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each call of a batch gets what it would have got alone. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class BatchIT {
     private static final String ON = "parvi.http.batches = on\n";
-    private static final TestHttpServer SERVER = new TestHttpServer(ON, Tills.TYPES);
+    private final TestHttpServer shared = new TestHttpServer(ON, Tills.TYPES);
 
     @AfterAll
-    static void stop() {
-        SERVER.close();
+    void stop() {
+        shared.close();
     }
 
     @BeforeEach
     void forget() {
-        SERVER.entities.forgetAttempts();
+        shared.entities.forgetAttempts();
     }
 
     @Test
     void each_call_has_its_own_outcome() {
         var outcomes = send(
-                SERVER,
+                shared,
                 List.of(
                         deposit("own", 5),
                         deposit("own", -1),
@@ -63,6 +65,7 @@ final class BatchIT {
         assertThat(statuses(outcomes)).containsExactly(200, 422, 400, 400, 500, 400, 412, 200, 200, 204, 410);
         assertThat(outcomes.get(2).at("/problem/detail").asText()).contains("amont");
         assertThat(outcomes.get(7).at("/reply/balance").asInt()).isEqualTo(5);
+        assertThat(outcomes).filteredOn(each -> each.has("query")).hasSize(3);
         assertThat(outcomes.get(7).path("revision").asInt()).isOne();
     }
 
@@ -70,7 +73,7 @@ final class BatchIT {
     void an_unknown_rpc_fails_alone() throws Exception {
         var body = bodyOf(List.of("{'rpc':'wallet/fly','id':'flying'}", deposit("flying", 1)));
 
-        var answer = SERVER.http.send(request(SERVER, body.getBytes(UTF_8)).build(), BodyHandlers.ofString());
+        var answer = shared.http.send(request(shared, body.getBytes(UTF_8)).build(), BodyHandlers.ofString());
 
         assertThat(answer.body()).contains("there is no wallet/fly", "\"balance\":\"1\"");
     }
@@ -78,20 +81,20 @@ final class BatchIT {
     @Test
     void a_repeated_batch_and_a_single_repetition_store_nothing() {
         var calls = List.of("{'rpc':'wallet/deposit','id':'twice','request':{'amount':5},'key':'k'}");
-        send(SERVER, calls);
+        send(shared, calls);
 
-        assertThat(send(SERVER, calls).getFirst().path("replayed").asBoolean()).isTrue();
-        assertThat(SERVER.post("/wallet/twice/deposit", "{\"amount\":5}", "Idempotency-Key", "k")
+        assertThat(send(shared, calls).getFirst().path("replayed").asBoolean()).isTrue();
+        assertThat(shared.post("/wallet/twice/deposit", "{\"amount\":5}", "Idempotency-Key", "k")
                         .body())
                 .isEqualTo("{\"balance\":\"5\"}");
-        assertThat(SERVER.entities.head("twice")).isOne();
+        assertThat(shared.entities.head("twice")).isOne();
     }
 
     @Test
     void the_calls_for_one_entity_keep_their_order_although_one_is_repeated() {
-        SERVER.entities.nextDeliveries(Delivery.NOT_SERVED);
+        shared.entities.nextDeliveries(Delivery.NOT_SERVED);
 
-        var outcomes = send(SERVER, Collections.nCopies(1_000, deposit("ordered", 1)));
+        var outcomes = send(shared, Collections.nCopies(1_000, deposit("ordered", 1)));
 
         assertThat(outcomes.stream().map(each -> each.at("/reply/balance").asInt()))
                 .isEqualTo(IntStream.rangeClosed(1, 1_000).boxed().toList());
@@ -99,13 +102,13 @@ final class BatchIT {
 
     @Test
     void an_unknown_outcome_ends_the_calls_for_its_entity() {
-        SERVER.entities.from(Delivery.EXECUTED_AND_UNKNOWN);
+        shared.entities.from(Delivery.EXECUTED_AND_UNKNOWN);
 
-        var outcomes = send(SERVER, List.of(deposit("unknown", 1), deposit("unknown", 2)), "Request-Timeout", "1");
+        var outcomes = send(shared, List.of(deposit("unknown", 1), deposit("unknown", 2)), "Request-Timeout", "1");
 
         assertThat(statuses(outcomes)).containsExactly(504, 503);
         assertThat(outcomes.get(1).at("/problem/detail").asText()).contains("an earlier call for this entity");
-        assertThat(SERVER.entities.head("unknown")).isOne();
+        assertThat(shared.entities.head("unknown")).isOne();
     }
 
     @Test
@@ -152,10 +155,10 @@ final class BatchIT {
                 .addCalls(call.setRequest(ByteString.copyFromUtf8("\n\n")))
                 .addCalls(call.setRequest(
                         DepositRequest.newBuilder().setAmount(3).build().toByteString()));
-        var request = request(SERVER, calls.build().toByteArray()).header("Content-Type", "application/protobuf");
+        var request = request(shared, calls.build().toByteArray()).header("Content-Type", "application/protobuf");
 
         var outcomes = BatchOutcomes.parseFrom(
-                SERVER.http.send(request.build(), BodyHandlers.ofByteArray()).body());
+                shared.http.send(request.build(), BodyHandlers.ofByteArray()).body());
 
         assertThat(outcomes.getOutcomes(0).getProblem()).contains("\"status\":400");
         assertThat(Balance.parseFrom(outcomes.getOutcomes(1).getReply()).getBalance())
@@ -174,24 +177,24 @@ final class BatchIT {
             {'calls':[FIRST,{'request':{         | not valid JSON
             """)
     void a_malformed_batch_runs_no_call(String body, String cause) {
-        var answer = SERVER.post(
+        var answer = shared.post(
                 "/_batch", body.replace("FIRST", deposit("never", 1)).replace('\'', '"'));
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains(cause);
-        assertThat(SERVER.entities.attempts()).isEmpty();
+        assertThat(shared.entities.attempts()).isEmpty();
     }
 
     @Test
     void a_batch_has_up_to_a_thousand_calls_and_no_key_of_its_own() {
-        assertThat(send(SERVER, List.of())).isEmpty();
-        assertThat(SERVER.post("/_batch", bodyOf(Collections.nCopies(1_001, deposit("never", 1))))
+        assertThat(send(shared, List.of())).isEmpty();
+        assertThat(shared.post("/_batch", bodyOf(Collections.nCopies(1_001, deposit("never", 1))))
                         .body())
                 .contains("at most 1000");
-        assertThat(SERVER.post("/_batch", bodyOf(List.of(deposit("never", 1))), "Idempotency-Key", "k")
+        assertThat(shared.post("/_batch", bodyOf(List.of(deposit("never", 1))), "Idempotency-Key", "k")
                         .body())
                 .contains("give each call its own key");
-        assertThat(SERVER.entities.attempts()).isEmpty();
+        assertThat(shared.entities.attempts()).isEmpty();
     }
 
     @Test

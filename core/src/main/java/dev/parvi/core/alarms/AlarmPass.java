@@ -4,6 +4,7 @@ import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.entity.Alarms;
@@ -58,7 +59,7 @@ public record AlarmPass(WorkerHost host, Entity<?, ?> entity, int worker) {
                         ? CompletableFuture.failedFuture(new CancellationException())
                         : read(Objects.requireNonNull(cursor.get())).thenApply(page -> {
                             count.addAndGet(page.timers.stream()
-                                    .filter(timer -> timer.timeMillis() <= millis)
+                                    .filter(timer -> !timer.isCancellation() && timer.timeMillis() <= millis)
                                     .count());
                             cursor.set(page.next);
                             return !page.next.isEmpty();
@@ -103,7 +104,18 @@ public record AlarmPass(WorkerHost host, Entity<?, ?> entity, int worker) {
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof CommandPipeline.Unreplayable
                         ? CompletableFuture.completedFuture(AT_ONCE_MILLIS)
                         : CompletableFuture.failedFuture(failure))
-                .thenApply(
-                        millis -> millis == Alarms.NONE ? List.of() : List.of(AlarmWorker.timer(name, head, millis)));
+                .thenCompose(millis -> millis == Alarms.NONE
+                        ? leftOver(name, head)
+                        : CompletableFuture.completedFuture(List.of(AlarmWorker.timer(name, head, millis))));
+    }
+
+    /** A timer without an alarm would delay the expiry of its entity. Most entities have none, and need no write. */
+    private CompletableFuture<List<Change>> leftOver(String name, long head) {
+        var owner =
+                new PositionLog(host.store(), AlarmWorker.nameOf(entity.type().name()), worker).name();
+        return host.store()
+                .schedule()
+                .of(owner, name)
+                .thenApply(timers -> timers.isEmpty() ? List.of() : List.of(AlarmWorker.cancellation(name, head)));
     }
 }

@@ -93,9 +93,9 @@ final class DueAlarms {
 
     /** Takes a change that was stored. */
     void onChanged(Change change) {
+        failing.onEnded(change.entity());
         if (change.isCancellation()) {
             release(change.entity());
-            failing.onEnded(change.entity());
             return;
         }
         if (change.timeMillis() >= clock - CURRENT_IF_NEW.toMillis())

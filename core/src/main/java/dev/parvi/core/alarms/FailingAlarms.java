@@ -2,6 +2,7 @@ package dev.parvi.core.alarms;
 
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.AlarmProgress;
 import dev.parvi.protobuf.FailingAlarm;
@@ -10,7 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The alarms of one worker whose last attempts have failed. Not thread-safe. */
+/** The alarms of one worker whose last attempts have failed. Each run of the worker finds them anew, because the stored ones may be gone. Not thread-safe. */
 final class FailingAlarms {
     private static final int KNOWN_MAX = 10_000;
     private static final int EXAMPLES = 3;
@@ -22,7 +23,7 @@ final class FailingAlarms {
 
     private enum Kind {
         /** The entity has decided, and the same code will fail again. */
-        CODE(3, Duration.ofMinutes(5)),
+        CODE(3, Duration.ofMinutes(1)),
         /** The entity has not decided, as during a failover. These attempts take over a minute. */
         SERVICE(20, Duration.ofSeconds(5));
 
@@ -33,11 +34,6 @@ final class FailingAlarms {
             this.lastingFrom = lastingFrom;
             this.pauseMax = pauseMax;
         }
-    }
-
-    /** Continues with the examples of the previous worker. The other alarms are counted when they have failed again. */
-    FailingAlarms(AlarmProgress stored) {
-        stored.getExamplesList().forEach(each -> lasting.put(each.getEntity(), each.getReason()));
     }
 
     static boolean isOfCode(CommandOutcome outcome) {
@@ -59,7 +55,7 @@ final class FailingAlarms {
                 completed -> "its owner lacks stored events",
                 rejection -> rejection.code().isForAuthors()
                         ? "alarm has rejected it with " + rejection.code()
-                        : rejection.message(),
+                        : rejection.message().replace(EntityType.ALARM, "alarm"),
                 notServing -> notServing.reason(),
                 unknown -> unknown.reason());
     }

@@ -17,7 +17,7 @@ public final class WorkerAlarms implements WorkerTimers {
 
     private final AlarmPass pass;
     private final AlarmProgress.Builder progress;
-    private final FailingAlarms failing;
+    private final FailingAlarms failing = new FailingAlarms();
     private final DueAlarms due;
     private final Consumer<List<Change>> onChanges;
     private @Nullable CompletableFuture<AlarmPass.Page> page;
@@ -32,7 +32,7 @@ public final class WorkerAlarms implements WorkerTimers {
             AlarmPass pass, String owner, AlarmProgress stored, Consumer<List<Change>> onChanges, Moment now) {
         this.pass = pass;
         this.progress = stored.toBuilder();
-        this.failing = new FailingAlarms(stored);
+
         this.onChanges = onChanges;
         this.due = new DueAlarms(pass.host(), pass.entity(), owner, failing, onChanges, now);
     }

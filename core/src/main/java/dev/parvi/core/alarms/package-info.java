@@ -8,7 +8,7 @@
  * workers of a built-in consumer ({@code AlarmWorker}), so copies, imports, pauses and divisions treat them like all others.
  *
  * <ul>
- *   <li>The owner writes into an event whether it makes the alarm new or earlier, or clears it. Only such an event changes the timer.
+ *   <li>The owner writes into an event whether it makes the alarm new or earlier, replaces an overdue one, or clears it. Only such an event changes the timer.
  *   <li>A timer that is due asks its entity ({@code DueAlarms}), and is moved to the time in the answer. The answer is from a revision that is not before the
  *       timer's. A later event with an earlier time has a higher revision, so its timer wins.
  *   <li>Other code may compute other states from the same events. An event or an answer from other code therefore only means "ask again". A worker whose

@@ -124,7 +124,7 @@ final class WorkerPosition {
                 .putAllAhead(lanes.ahead().toStored())
                 .addAllHeld(Positions.shortened(held));
         if (alarms != null) position.setAlarms(alarms.toStored());
-        host.observer().onHeld(lanes.heldCount());
+        host.observer().onHeld(lanes.heldCount() + position.getAlarms().getFailing());
         var written = log.change(changed)
                 .thenCompose(isStored -> isStored
                         ? WorkerStart.call(consumer, host, () -> session.mark(held))

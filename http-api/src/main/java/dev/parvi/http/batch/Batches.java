@@ -290,7 +290,8 @@ public final class Batches {
         }
 
         private void add(int index, HttpResponse response) {
-            outcomes.add(index, all.get(index).getRpc(), response);
+            var rpc = all.get(index).getRpc();
+            outcomes.add(index, rpc, routes.isQuery(rpc), response);
         }
     }
 }

@@ -35,8 +35,12 @@ final class OutcomeStream {
     }
 
     /** Adds what a call has got as its response. */
-    void add(int index, String rpc, HttpResponse response) {
-        var outcome = outcomeOf(response).setIndex(index).setRpc(rpc).build();
+    void add(int index, String rpc, boolean isQuery, HttpResponse response) {
+        var outcome = outcomeOf(response)
+                .setIndex(index)
+                .setRpc(rpc)
+                .setQuery(isQuery)
+                .build();
         var bytes = isJson
                 ? toJson(outcome)
                 : BatchOutcomes.newBuilder().addOutcomes(outcome).build().toByteArray();
@@ -100,6 +104,7 @@ final class OutcomeStream {
             json.writeNumberField("status", outcome.getStatus());
             if (outcome.hasRevision()) json.writeStringField("revision", Long.toString(outcome.getRevision()));
             if (!outcome.getKey().isEmpty()) json.writeStringField("key", outcome.getKey());
+            if (outcome.getQuery()) json.writeBooleanField("query", true);
             if (outcome.getReplayed()) json.writeBooleanField("replayed", true);
             if (outcome.getPossiblyOutdated()) json.writeBooleanField("possiblyOutdated", true);
             if (outcome.getProcessEnded()) json.writeBooleanField("processEnded", true);

@@ -75,6 +75,7 @@ record BatchPath(Components components, RequestParameters parameters, Responses 
                 .put("problem", responses.problem())
                 .put("revision", revision("The revision of the entity."))
                 .put("key", text("The idempotency key of a command."))
+                .put("query", described("boolean", "The rpc is a query, so a lost attempt has had no effect."))
                 .put("replayed", described("boolean", "As the header Idempotency-Replayed."))
                 .put("possiblyOutdated", described("boolean", "As the header Possibly-Outdated."))
                 .put("processEnded", described("boolean", "As the header Process-Ended."))

@@ -268,6 +268,12 @@ public final class Routes {
                 "there is no " + Text.shortened(name) + "; there is " + TypeRoutes.list(known));
     }
 
+    /** Returns whether this name of a batch belongs to a query. */
+    public boolean isQuery(String name) {
+        var route = rpcs.get(name);
+        return route != null && route.method().isQuery();
+    }
+
     public Collection<TypeRoutes> types() {
         return types.values();
     }

@@ -67,7 +67,7 @@ public final class AlarmFindings {
                 .setCode("failing-alarms")
                 .setWhat(examples + (count > SHOWN ? " At least " + count + " alarms of " + type + " fail." : ""))
                 .setNextStep(
-                        "Correct the cause; the node of the entity logs an exception. Each alarm is tried again within five minutes.")
+                        "Correct the cause; if alarm throws, the node of the entity logs the exception. Each alarm is tried again within a minute.")
                 .build());
     }
 }

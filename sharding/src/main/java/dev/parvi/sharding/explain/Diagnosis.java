@@ -7,6 +7,7 @@ import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.process.HoldAdvice;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
@@ -234,7 +235,8 @@ final class Diagnosis {
     }
 
     private void check(ScheduledCommand command) {
-        if (isLate(command.getTime()))
+        // The timer of an alarm is only a hint, and may show an earlier time.
+        if (isLate(command.getTime()) && !command.getMethod().equals(EntityType.ALARM))
             find(
                     "command-late",
                     "The command " + command.getMethod() + " to " + command.getEntity() + ", which "

@@ -11,8 +11,11 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Timestamp;
 import dev.parvi.entity.Alarms;
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventContext;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.Expiry;
 import dev.parvi.testkit.EntityScenario;
 import dev.parvi.testkit.InMemoryEntities;
 import java.time.Clock;
@@ -83,6 +86,30 @@ final class AlarmTest {
 
         seat.after(ofSeconds(0))
                 .thenEvents(SeatEvent.newBuilder().setExpired(hold).build());
+    }
+
+    @Test
+    void an_entity_with_an_alarm_refuses_to_expire_even_without_a_timer() {
+        var pipeline = CommandPipeline.of(new Player(), "p", CommandPipeline.Limits.NO_OUTCOMES);
+        var move = Player.TYPE.methods().getFirst();
+        pipeline.decide(
+                new EntityCommand(
+                        Player.TYPE,
+                        "p",
+                        move,
+                        Player.step(1),
+                        "",
+                        false,
+                        EntityCommand.ANY_REVISION,
+                        Instant.MAX,
+                        "",
+                        ""),
+                Instant.EPOCH);
+
+        pipeline.decide(
+                OwnEvents.command(Player.TYPE, "p", Expiry.getDefaultInstance(), 1, Instant.MAX), Instant.EPOCH);
+
+        assertThat(pipeline.state().hasIdleAt()).isTrue();
     }
 
     @Test

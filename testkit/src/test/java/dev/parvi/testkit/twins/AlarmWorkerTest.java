@@ -225,12 +225,62 @@ final class AlarmWorkerTest {
                         .build());
 
         bench.startWorkers(new Seat());
+        bench.pass(ofSeconds(30));
         assertThat(failing()).hasSize(1);
         reserve("s", 1);
         bench.pass(ofSeconds(20));
 
         assertThat(bench.expiries("s")).isOne();
         assertThat(failing()).isEmpty();
+    }
+
+    @Test
+    void a_failing_alarm_is_not_reported_after_it_was_cleared() {
+        for (var restarts : List.of(false, true)) {
+            bench.startWorkers(new Seat());
+            bench.seats
+                    .reserve("s", terms(1).toBuilder().setFlaw(Flaw.REJECTS).build())
+                    .join();
+            bench.pass(ofSeconds(20));
+            assertThat(failing()).hasSize(1);
+
+            bench.seats.confirm("s", Empty.getDefaultInstance()).join();
+            while (!bench.timers().isEmpty()) bench.pass(ofSeconds(1));
+            if (restarts) bench.startWorkers(new Seat());
+            bench.pass(ofSeconds(20));
+
+            assertThat(failing()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_new_time_does_not_wait_for_the_pause_of_a_failing_alarm() {
+        bench.startWorkers(new Seat());
+        bench.seats
+                .reserve("s", terms(1).toBuilder().setFlaw(Flaw.REJECTS).build())
+                .join();
+        bench.pass(ofSeconds(70));
+
+        reserve("s", 1);
+        bench.pass(ofSeconds(10));
+
+        assertThat(bench.expiries("s")).isOne();
+    }
+
+    @Test
+    void the_pass_cancels_a_timer_whose_clearing_event_a_reset_has_skipped() {
+        bench.startWorkers(new Seat());
+        reserve("s", 1_000_000);
+        bench.pass(ofSeconds(10));
+        assertThat(bench.timers()).hasSize(1);
+        bench.crashWorkers();
+        bench.seats.confirm("s", Empty.getDefaultInstance()).join();
+
+        bench.positions.reset(AlarmBench.NAME, "seat", true).join();
+        bench.startWorkers(new Seat());
+        bench.pass(ofSeconds(10));
+
+        assertThat(bench.timers()).isEmpty();
     }
 
     @Test
