@@ -20,7 +20,8 @@ const deposit = (id: string) => ({ params: { path: { id } }, body: { amount: "5"
 /** Forwards each request to the node, and lets the steps spoil the first responses. */
 async function proxy(...steps: ((response: ServerResponse) => void)[]) {
   const server = createServer(async (request, response) => {
-    const headers = { authorization: `Bearer ${teller}`, "idempotency-key": String(request.headers["idempotency-key"]) };
+    const key = request.headers["idempotency-key"];
+    const headers = { authorization: `Bearer ${teller}`, ...(key ? { "idempotency-key": String(key) } : {}) };
     const body = Buffer.concat(await request.toArray());
     const answer = await fetch(url + request.url, { method: "POST", headers, body });
     const text = await answer.text();

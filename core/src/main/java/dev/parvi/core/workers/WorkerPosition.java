@@ -141,6 +141,13 @@ final class WorkerPosition {
 
     /** Stores that the consumer is stopped. Otherwise a cursor beyond the end of a restored store would become valid again as the store grows. */
     CompletableFuture<Boolean> writeStop(DeliveryStore.CursorLost lost) {
+        // Alarms follow from the current states, so their worker needs no operator: a position without progress begins
+        // a pass.
+        if (alarms != null)
+            return host.store()
+                    .feedEnd()
+                    .thenCompose(end -> log.write(
+                            ConsumerPosition.newBuilder().setCursor(end).build()));
         return log.write(stored.toBuilder().setStopped(Positions.lost(lost)).build());
     }
 }

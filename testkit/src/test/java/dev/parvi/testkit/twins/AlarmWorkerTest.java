@@ -12,6 +12,7 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
 import dev.parvi.protobuf.AlarmProgress;
 import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.FailingAlarm;
@@ -281,6 +282,26 @@ final class AlarmWorkerTest {
         bench.pass(ofSeconds(10));
 
         assertThat(bench.timers()).isEmpty();
+    }
+
+    @Test
+    void a_worker_whose_cursor_is_lost_continues_without_an_operator() {
+        bench.startWorkers(new Seat());
+        bench.pass(ofSeconds(10));
+        bench.crashWorkers();
+        reserve("s", 1);
+        for (var worker : Workers.quarters()) {
+            var log = new PositionLog(bench.store, AlarmBench.NAME, worker);
+            log.write(log.recover().join().orElseThrow().toBuilder()
+                            .setCursor("of another server")
+                            .build())
+                    .join();
+        }
+
+        bench.startWorkers(new Seat());
+        bench.pass(ofSeconds(10));
+
+        assertThat(bench.expiries("s")).isOne();
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class Operator implements ProcessConsole {
                     .toList();
             if (resumption == Resumption.IMPORTED
                     && imported.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
-            else if (resumption == Resumption.LOST_CURSORS)
+            else if (resumption == Resumption.LOST_CURSORS && !AlarmWorker.is(consumer))
                 barred.put(consumer.name(), entity -> {
                     var position = stored.get(cluster.workerOf(entity));
                     return !position.getCursor().isEmpty()
