@@ -40,7 +40,7 @@ final class SensorLoad extends Workload {
 
     private static final class Device {
         final String id;
-        /** The times at which acknowledged readings were sent, and those at which they were answered. */
+        /** When each acknowledged reading was answered, by the time at which it was sent. */
         final NavigableMap<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
         volatile long revision;

@@ -35,7 +35,7 @@ public final class Batch {
     private record Added<R>(Call<R> call, CompletableFuture<Reply<R>> result) {}
 
     /**
-     * Adds a command. The future completes as that of {@link Command#sendAsync} does, as soon as the outcome has arrived. Its callbacks must not block, because
+     * Adds a command. The future has the result of {@link Command#sendAsync} as soon as the outcome has arrived. Its callbacks must not block, because
      * the later outcomes wait for them.
      *
      * @throws IllegalStateException if the batch has 1,000 calls or was sent, and as {@link Command#sendAsync} does
