@@ -49,7 +49,7 @@ final class SensorRowsScenario {
     }
 
     @Test
-    void on_cassandra_an_event_takes_few_rows() throws Exception {
+    void on_cassandra_an_event_takes_fewer_than_five_rows() throws Exception {
         try (var ring = CassandraCostScenario.startAudited(folder)) {
             var events = report(CassandraCostScenario.migrated(ring));
 
@@ -61,7 +61,7 @@ final class SensorRowsScenario {
             System.out.println(rows);
             assertThat(rows.values().stream().mapToLong(Long::longValue).sum())
                     .as("%s", rows)
-                    .isBetween(events, 9 * events);
+                    .isBetween(events, 5 * events - 1);
         }
     }
 
