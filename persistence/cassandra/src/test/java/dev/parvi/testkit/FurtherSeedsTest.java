@@ -68,7 +68,9 @@ final class FurtherSeedsTest {
         all.addAll(
                 withAndWithoutRoster("competition", () -> SimulationTest.shop().clients(Shop::compete)));
         all.addAll(withAndWithoutRoster("retention", Purses::simulation));
-        all.addAll(withAndWithoutRoster("alarms", Twins::seats));
+        // Without the roster, an outdated owner may answer for ever that no alarm is due. Each release with alarms has
+        // the roster.
+        all.add(of("alarms", 3, Twins::seats));
         all.add(of("memory", 1, Twins::players));
         for (var application : RingApplications.values())
             all.add(of(
