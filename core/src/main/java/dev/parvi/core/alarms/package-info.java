@@ -2,7 +2,7 @@
  * Runs the alarms of entities. Not for applications.
  *
  * <p><b>The state decides.</b> An alarm is due while its time in the state has passed, and its events must end that ({@link dev.parvi.entity.Alarms}). So it
- * takes effect once and never after its cancellation, whoever asks and however often. Everything here only ensures that the entity is asked in time.
+ * takes effect once and never after its cancellation, no matter which worker asks, or how often. Everything here only ensures that the entity is asked in time.
  *
  * <p><b>The invariant:</b> an entity with an alarm has a timer that is not later, unless the feed or the pass is yet to set one. The timers belong to the
  * workers of a built-in consumer ({@code AlarmWorker}), so copies, imports, pauses and divisions treat them like all others.

@@ -84,7 +84,7 @@ public final class Routes {
             type.routes().forEach(route -> rpcs.put(name + "/" + route.method().path(), route));
             if (type.deletion() != null) rpcs.put(name + "/" + DELETION, type.deletion());
         });
-        // Each call has its own rule. Strangers need not send a body if none permits them.
+        // Each call has its own rule. If no rule permits anonymous callers, they are refused before the body is read.
         var isOpen = rpcs.values().stream().anyMatch(route -> route.access().isForEverybody());
         batch = new OtherRequest("send a batch", isOpen ? AccessRule.OPEN : AccessRule.SIGNED_IN, Allow.COMMAND);
         addStandard(Allow.COMMAND, BATCH_PATH, (request, found) -> this.batch());
