@@ -72,8 +72,13 @@ class PublicApiTest {
             "persistence.DamagedRecord");
 
     /** The offered top-level classes that are newer than the baseline. */
-    private static final List<String> ADDED =
-            List.of("client.Batch", "entity.NoteEffect", "entity.Times", "process.Secret");
+    private static final List<String> ADDED = List.of(
+            "client.Batch",
+            "entity.NoteEffect",
+            "entity.Times",
+            "process.Secret",
+            "process.ShortSteps",
+            "process.StepSpec");
 
     /** The members of the baseline that the manual does not show and that are deleted, in the notation of japicmp. */
     private static final List<String> REMOVED = List.of(
@@ -104,6 +109,7 @@ class PublicApiTest {
             "entity.OutcomeRecords",
             "entity.OwnEvents",
             "entity.UnknownEnumValue",
+            "process.StepSpec$Parts",
             "spring.StoppedApplication");
 
     private static final Predicate<String> IS_OFFERED =

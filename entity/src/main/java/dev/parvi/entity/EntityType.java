@@ -117,6 +117,7 @@ public final class EntityType<S extends Message, E extends Message> {
     private final JsonCheck jsonCheck;
     private final @Nullable AlarmField alarm;
     private final Set<String> notes;
+    private final Set<String> onlyIfAwaited;
 
     private EntityType(
             String name,
@@ -140,6 +141,10 @@ public final class EntityType<S extends Message, E extends Message> {
         this.methods = methods;
         this.comments = comments;
         this.alarm = AlarmField.of(service, initialState.getDescriptorForType()).orElse(null);
+        this.onlyIfAwaited = service.getMethods().stream()
+                .filter(rpc -> rpc.getOptions().getExtension(OptionsProto.onlyIfAwaited))
+                .map(MethodDescriptor::getName)
+                .collect(Collectors.toUnmodifiableSet());
         this.notes = service.getMethods().stream()
                 .filter(rpc -> rpc.getOptions().getExtension(OptionsProto.note))
                 .map(MethodDescriptor::getName)
@@ -198,6 +203,11 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns whether the rpc may change the memory of its entity. */
     public boolean isNote(Method method) {
         return notes.contains(method.name());
+    }
+
+    /** Returns whether the method is a signal that its process does not keep for later. */
+    boolean isOnlyIfAwaited(Method method) {
+        return onlyIfAwaited.contains(method.name());
     }
 
     /**

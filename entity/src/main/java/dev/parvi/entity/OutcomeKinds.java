@@ -44,6 +44,11 @@ public final class OutcomeKinds {
         return outcome instanceof NotServing refusal && refusal.getCause() instanceof FullMailbox;
     }
 
+    /** Returns the refusal of a signal that its process may be about to wait for. The sender repeats it like any other refused command. */
+    public static NotServing turnUnderWay(String process) {
+        return new NotServing(process + " has not got to its next wait yet");
+    }
+
     public static CommandReply.Rejected toProto(Rejection rejection) {
         return CommandReply.Rejected.newBuilder()
                 .setCode(rejection.code().name())

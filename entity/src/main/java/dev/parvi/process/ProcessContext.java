@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +22,7 @@ import java.util.random.RandomGenerator;
  * takes effect once, and has the same outcome whenever the function is replayed. Use it only on the thread of the function.
  *
  * <p>The function must make the same calls each time that it gets the same outcomes. So it takes the time and random numbers from here, and
- * everything else that may change from a {@link #step}.
+ * everything else that may change from a {@linkplain #step(StepSpec) step}.
  *
  * <pre>{@code
  * process.step("screen", key -> payments.screen(key, buyer));  // right
@@ -36,7 +35,7 @@ import java.util.random.RandomGenerator;
  *
  * <ul>
  *   <li>a replay whose calls differ from the recorded ones;
- *   <li>a call or wait on another thread, or in the code of a step;
+ *   <li>a call or wait on another thread, or in the code of a step. Only a query is allowed there: its reply is not recorded;
  *   <li>a step, task, wait, list, secret or marker in the code that {@code all}, {@code forEach} or {@code collect} runs for an item;
  *   <li>a step with the name and input of an earlier one, if signals or tasks decide the order of the two;
  *   <li>waiting for a query to meet a condition.
@@ -45,7 +44,7 @@ import java.util.random.RandomGenerator;
  * <p>A method without a documented exception throws none for valid arguments. The context that Parvi passes to a function implements all methods
  * that are declared here; their default bodies exist for test doubles.
  */
-public interface ProcessContext extends EntityClient {
+public interface ProcessContext extends EntityClient, ShortSteps {
     /** Returns the id of the process. */
     String id();
 
@@ -88,145 +87,24 @@ public interface ProcessContext extends EntityClient {
     }
 
     /**
-     * Runs a step until it succeeds or throws {@link dev.parvi.entity.StepFailed}. Its pauses start at one second, and double up to five minutes.
+     * Runs code that calls another system, and records its result. An exception of the code fails only its attempt. By default, the step is repeated until it
+     * succeeds, with pauses that start at one second and double up to five minutes.
      *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    <T> T step(String name, Class<T> type, Step<T> code);
-
-    /**
-     * Runs code that calls another system, and records its result.
-     *
-     * @param type as for {@link dev.parvi.entity.EventContext#once}
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    <T> T step(String name, Class<T> type, Retry retry, Step<T> code);
-
-    /**
-     * Runs a step without a result until it succeeds or throws {@link dev.parvi.entity.StepFailed}.
-     *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    void step(String name, Action code);
-
-    /**
-     * Runs a step without a result for an input, such as a text, a number or a date. A step in a loop needs an input, or a replay in another order
-     * would take one pass for another.
+     * <p>The code may send queries through this context. Their replies are not recorded, so personal data need not enter the journal:
      *
      * <pre>{@code
-     * for (var seller : sellers) process.step("payout", seller, key -> provider.pay(key, seller));  // right
-     * for (var seller : sellers) process.step("payout", key -> provider.pay(key, seller));          // wrong
+     * process.step("sms", key -> sms.send(key, people.get(id).getPhone()));  // right: reads the number when it is needed
+     * var phone = people.get(id).getPhone();                                // wrong: replays use it even after an erasure
      * }</pre>
      *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default void step(String name, Comparable<?> input, Action code) {
-        step(name, input, void.class, withoutResult(code));
-    }
-
-    /**
-     * Runs a step without a result for a message.
-     *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default void step(String name, Message input, Action code) {
-        step(name, input, void.class, withoutResult(code));
-    }
-
-    /**
-     * Runs a step without a result for an input, and registers its undo.
-     *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default void step(String name, Object input, Action code, Undo<Void> undo) {
-        step(name, input, void.class, withoutResult(code), undo);
-    }
-
-    /**
-     * Runs a step without a result for an input, with a policy such as a limit or a longer time limit.
+     * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB.
      *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
      * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
-    default void step(String name, Comparable<?> input, Retry retry, Action code) {
-        step(name, input, void.class, retry, withoutResult(code));
-    }
-
-    /**
-     * Runs a step without a result for a message, with a policy.
-     *
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default void step(String name, Message input, Retry retry, Action code) {
-        step(name, input, void.class, retry, withoutResult(code));
-    }
-
-    /**
-     * Runs a step without a result for an input, with a policy, and registers its undo.
-     *
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default void step(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
-        step(name, input, void.class, retry, withoutResult(code), undo);
-    }
-
-    /**
-     * Runs a step for an input until it succeeds or gives up.
-     *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default <T> T step(String name, Object input, Class<T> type, Step<T> code) {
-        return step(name, input, type, Retry.forever(), code);
-    }
-
-    /**
-     * Runs a step for an input until it succeeds or gives up, and registers its undo.
-     *
-     * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default <T> T step(String name, Object input, Class<T> type, Step<T> code, Undo<T> undo) {
-        return step(name, input, type, Retry.forever(), code, undo);
-    }
-
-    /**
-     * Runs code that calls another system for an input, and records its result.
-     *
-     * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB. Other exceptions of the code fail
-     * only its attempt.
-     *
-     * @param input what the step is for: any value that could be a result, or a list of such values. It is part of the step's identity and key
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
-        throw new UnsupportedOperationException("this context has no steps with an input");
-    }
-
-    /**
-     * Runs a step for an input, and registers its undo as a {@linkplain #onFailure compensation}. The undo runs if the step has begun, even if it has
-     * no result, and is repeated until it succeeds.
-     *
-     * <pre>{@code
-     * process.step("charge", order, key -> provider.charge(key, order), charge -> provider.revoke(charge.key()));
-     * }</pre>
-     *
-     * <p>A step with an undo holds the process if a compensation calls it.
-     *
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
-        throw new UnsupportedOperationException("this context has no steps with an undo");
+    @Override
+    default <T> T step(StepSpec<T> step) {
+        throw new UnsupportedOperationException("this context has no steps");
     }
 
     /**
@@ -262,33 +140,19 @@ public interface ProcessContext extends EntityClient {
     /** Like {@link #keep(StepFailed)}, for a step whose code has thrown this rejection. Does nothing for the rejection of an entity or a child. */
     default void keep(Rejection rejection) {}
 
-    /** Starts a step without a result, and does not wait for it. */
-    default Task<Void> startStep(String name, Object input, Retry retry, Action code) {
-        return startStep(name, input, void.class, retry, withoutResult(code));
-    }
-
-    /** Starts a step without a result, registers its undo, and does not wait for it. */
-    default Task<Void> startStep(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
-        return startStep(name, input, void.class, retry, withoutResult(code), undo);
-    }
-
     /**
-     * Starts a {@linkplain #step(String, Object, Class, Retry, Step) step}, and does not wait for it. Its code sees the variables of the function as
+     * Starts a {@linkplain #step(StepSpec) step}, and does not wait for it. Its code sees the variables of the function as
      * they are here.
      *
      * <pre>{@code
-     * var export = process.startStep("export", month, URI.class, Retry.forever().within(Duration.ofHours(2)), key -> ...);
+     * var export = process.startStep(StepSpec.of("export", URI.class, key -> ...).retry(Retry.forever().within(Duration.ofHours(2))));
      * if (process.first(export, ON_STOP).is(export)) publish(export.join());
      * }</pre>
      *
-     * <p>No form of {@code startStep} throws the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
+     * <p>It does not throw the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
      */
-    default <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
-        throw new UnsupportedOperationException("this context has no tasks");
-    }
-
-    /** Starts a step, registers its undo, and does not wait for it. */
-    default <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
+    @Override
+    default <T> Task<T> startStep(StepSpec<T> step) {
         throw new UnsupportedOperationException("this context has no tasks");
     }
 
@@ -354,16 +218,8 @@ public interface ProcessContext extends EntityClient {
         throw new UnsupportedOperationException("this context has no status");
     }
 
-    @SuppressWarnings("NullAway")
-    private static Step<Void> withoutResult(Action code) {
-        return key -> {
-            code.run(key);
-            return null;
-        };
-    }
-
     /**
-     * Waits for this time without occupying a thread. The wait continues after a restart. If a replay passes another duration, the process is held.
+     * Waits for this time without occupying a thread. The wait continues after a restart. If a release or a setting changes the duration, a wait that has begun keeps its deadline.
      *
      * <pre>{@code
      * process.sleep(Duration.ofDays(1));  // right
@@ -372,7 +228,7 @@ public interface ProcessContext extends EntityClient {
      */
     void sleep(Duration time);
 
-    /** Waits until this time, like {@link #sleep}. If a replay passes another time, the process is held, so compute it from {@link #now}. */
+    /** Waits until this time, like {@link #sleep}. Compute it from {@link #now}. */
     void sleepUntil(Instant time);
 
     /**
@@ -390,6 +246,20 @@ public interface ProcessContext extends EntityClient {
     default First first(Awaitable... any) {
         throw new UnsupportedOperationException("this context cannot wait for the first of several");
     }
+
+    /**
+     * Says that these signals do not matter if the process ends without taking them. Otherwise {@code Get} lists each unused signal under {@code unsettled},
+     * because its sender has got an acknowledgement.
+     *
+     * <pre>{@code
+     * process.discardUnused(ON_POSITION);  // right: a late position is harmless
+     * process.discardUnused(ON_PAY);       // wrong: a late payment needs a refund
+     * }</pre>
+     *
+     * <p>It covers the signals that arrive before and after the call, and waits can still take them. It lasts until {@link #continueWith}. A release may add or move
+     * this call without a marker. An argument that is no signal of this process holds the process.
+     */
+    default void discardUnused(Awaitable... signals) {}
 
     /** Returns a time for {@link #first}. It does not wait. */
     default Awaitable until(Instant time) {

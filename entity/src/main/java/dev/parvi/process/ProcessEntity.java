@@ -117,7 +117,9 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                                 .build())
                         : List.of();
             default -> {
-                var signal = Calls.answered(Calls.of(Kind.SIGNAL, rpc), request).build();
+                var signal = Calls.answered(Calls.of(Kind.SIGNAL, rpc), request)
+                        .setTimeMillis(context.time().toEpochMilli())
+                        .build();
                 yield context.revision() == 0
                         ? journal.startWith(runIn(rpc, request).orElseThrow(), signal, context)
                         : waits.signal(signal);

@@ -117,6 +117,7 @@ class EarlierProcessesScenario {
         old.sort(Comparator.comparing(node -> !nameOf(node).equals(busy)));
         var updated = killAndReplace(old.get(0), NEW);
         var rolledBack = killAndReplace(updated, OLD);
+        cluster.changeApprovalWait();
         updated = stopAndReplace(old.get(1));
         stopAndReplace(old.get(2));
         killAndReplace(rolledBack, NEW);

@@ -26,6 +26,8 @@ final class TradeCluster implements AutoCloseable {
     private final TradeProvider provider;
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
+    private final List<String> ofNewNodes = new ArrayList<>();
+
     enum Age {
         OLD,
         NEW
@@ -57,6 +59,11 @@ final class TradeCluster implements AutoCloseable {
         return jars;
     }
 
+    /** Gives all further nodes of this release another duration for approvals. */
+    void changeApprovalWait() {
+        ofNewNodes.add("--set=trade.approval-wait=36000d");
+    }
+
     /** Does not wait until the node is ready. */
     TestNode start(Age age) {
         var name = age + "-" + nodes.size();
@@ -68,6 +75,7 @@ final class TradeCluster implements AutoCloseable {
                 "--set=trade.bugs=" + folder));
         arguments.addAll(site.options());
         if (age == Age.OLD) arguments.add("--entities=" + earlier.resolve("samples"));
+        else arguments.addAll(ofNewNodes);
         var release = age == Age.OLD ? Release.installedIn(earlier) : Release.current();
         var node = new CommandNode(release, Ports.free(), folder.resolve(name + ".log"), arguments);
         nodes.add(node);

@@ -316,6 +316,7 @@ final class EntityReader {
             checkCacheControl(method);
             checkPaths(method);
             checkStart(method);
+            checkAwaited(method);
             checkNote(method);
             if (method.isClientStreaming() || method.isServerStreaming())
                 refuse(
@@ -345,6 +346,21 @@ final class EntityReader {
                     "the option starts_with does not fit rpc " + method.getName(),
                     "give it to a signal of a process, and name a field of "
                             + method.getInputType().getName() + " whose message is the request of Run");
+    }
+
+    private void checkAwaited(MethodDescriptor method) {
+        if (!method.getOptions().getExtension(OptionsProto.onlyIfAwaited)) return;
+        if (!ProcessService.isProcess(method.getService()) || !ProcessService.isSignal(method.getName()))
+            refuse(
+                    sources.of(method),
+                    "the option only_if_awaited does not fit rpc " + method.getName(),
+                    "give it to a signal of a process");
+        else if (method.getOptions().hasExtension(OptionsProto.startsWith))
+            refuse(
+                    sources.of(method),
+                    "rpc " + method.getName()
+                            + " has both starts_with and only_if_awaited, but a process that has not started waits for nothing",
+                    "remove one of them, or declare a second signal");
     }
 
     private void checkCacheControl(MethodDescriptor method) {

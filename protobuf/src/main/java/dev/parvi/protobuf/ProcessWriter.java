@@ -34,6 +34,12 @@ final class ProcessWriter {
                 + "\")");
         java.open("public abstract class " + process.processClass() + " extends " + java.name(PACKAGE, "DurableProcess")
                 + "<" + request + ", " + result + ">");
+        java.javadoc("", "The type of the process, as {@code AccessRules} and other tools take it.");
+        java.line("public static final " + java.name("dev.parvi.entity", "EntityType") + "<"
+                        + java.name("dev.parvi.protobuf", "ProcessState") + ", "
+                        + java.name("dev.parvi.protobuf", "ProcessEvent") + "> TYPE = " + process.entityClass()
+                        + ".TYPE;")
+                .line("");
         java.line(override)
                 .open("public final " + process.entityClass() + " entity()")
                 .line("return new " + process.entityClass() + "();")
@@ -81,7 +87,11 @@ final class ProcessWriter {
                 .line("return first.is(" + constant + ") ? " + optional + ".of((" + signal + ") first.value()) : "
                         + optional + ".empty();")
                 .close();
-        java.line("").javadoc("", "The signal {@code " + method.getName() + "}, for {@code process.first}.");
+        java.line("")
+                .javadoc(
+                        "",
+                        "The signal {@code " + method.getName()
+                                + "}, for {@code process.first} and {@code process.discardUnused}.");
         java.line("public static final " + awaitable + " " + constant + " = new " + awaitable + ".Signal(\""
                 + method.getName() + "\", " + signal + ".getDefaultInstance());");
     }

@@ -77,11 +77,13 @@ final class EntityGeneratorTest {
                         .replace("mistakes/unfit_process.proto:", "")
                         .lines())
                 .containsExactly(
-                        "4 mistakes",
+                        "6 mistakes",
                         "11: the process Order has no rpc Run; write rpc Run(Request) returns (Result);",
                         "12: keep: \"soon\" is not a time; write a number above 0 and one of the units s, m, h and d, such as \"24h\"",
                         "14: rpc Approve does not fit a process; it is a signal, so it returns google.protobuf.Empty",
-                        "15: rpc Cancel does not fit a process; remove it, or write rpc Cancel(google.protobuf.Empty) returns (google.protobuf.Empty)");
+                        "15: rpc Cancel does not fit a process; remove it, or write rpc Cancel(google.protobuf.Empty) returns (google.protobuf.Empty)",
+                        "21: the option only_if_awaited does not fit rpc Run; give it to a signal of a process",
+                        "24: rpc Scan has both starts_with and only_if_awaited, but a process that has not started waits for nothing; remove one of them, or declare a second signal");
     }
 
     @Test

@@ -337,6 +337,7 @@ final class NodeStarter {
         tasks.whenAdmitted(
                 "restore-watch-start", () -> termination.thenRun(node.restores().start()::close));
         tasks.backUp(shutdown);
+        tasks.whenAdmitted("process-check-start", () -> tasks.checkProcesses(code));
         tasks.whenAdmitted(
                 "alarm-findings-start",
                 () -> node.alarms().start().ifPresent(task -> termination.thenRun(task::close)));

@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.core.inspection.WaitingProcesses;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.FirstPositions;
 import dev.parvi.core.removal.RetentionPass;
@@ -7,8 +8,10 @@ import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.TaskMetrics;
 import dev.parvi.persistence.pekko.EventStoreExtension;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.runtime.cluster.FailureWatch;
 import dev.parvi.runtime.cluster.LocalNodes;
@@ -34,9 +37,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts the background work of a node, and stops it at the node's end. */
 final class NodeTasks {
+    private static final Logger log = LoggerFactory.getLogger(NodeTasks.class);
+
     /** Counting sends a request to every shard, so it must be infrequent. */
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(10);
 
@@ -118,6 +125,28 @@ final class NodeTasks {
         termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "shard-counter", entities::countShards)::close);
         termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "task-metrics", new TaskMetrics()::update)::close);
         termination.thenRun(ConsumerLag.start(cluster, positions, processes, System::currentTimeMillis)::close);
+    }
+
+    /** Logs what this node's code would change for waiting processes. */
+    void checkProcesses(ServedCode code) {
+        var store = new StoreAdapter(node.store());
+        var lists = ClientWithLists.forConsumers(node.entities(), node.store());
+        for (var each : code.consumers()) {
+            if (!(each instanceof DurableProcess<?, ?> process)) continue;
+            BackgroundTask.Work check = () -> {
+                try {
+                    var waiting = WaitingProcesses.replay(store, lists, process);
+                    waiting.holds().forEach(log::warn);
+                    waiting.advice().forEach(log::info);
+                } catch (NotServing | Rejection unlisted) {
+                    log.info(
+                            "The waiting processes of {} were not replayed: {}",
+                            process.type().name(),
+                            unlisted.getMessage());
+                }
+            };
+            termination.thenRun(PeriodicTask.inBackground("process-check", check)::close);
+        }
     }
 
     /** Starts the connectors, and then the consumers. */

@@ -5,7 +5,7 @@ import dev.parvi.protobuf.ProcessCall;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares a recorded call with its repetition, in what is not part of its identity. */
+/** Compares a recorded call with its repetition, in what is not part of its identity. {@link ChangedWaits} compares the times of waits. */
 final class CallDifferences {
     private CallDifferences() {}
 
@@ -15,9 +15,7 @@ final class CallDifferences {
      * @param wasForced whether the call may follow another one than it did
      */
     static String describe(ProcessCall recorded, ProcessCall.Builder asked, boolean wasForced) {
-        if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
-            return "it waits for " + Calls.describe(recorded)
-                    + (recorded.hasJoin() ? " with other tasks or another time" : " with another time");
+
         if (changesChild(recorded, asked))
             return "it has " + Calls.describe(recorded) + (asked.hasTask() ? " in" : " outside of") + " startChild";
         if (recorded.getKind() == ProcessCall.Kind.MARKER) return "";
@@ -54,6 +52,7 @@ final class CallDifferences {
         var call = recorded.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations());
         if (asked.getCompensations() < recorded.getCompensations())
             call.setPromised(Math.max(recorded.getPromised(), recorded.getCompensations()));
+        if (recorded.hasSite()) call.setSite(asked.getSite().toBuilder().addAllFrames(WaitSites.current()));
         if (!changesChild(recorded, asked)) return call;
         return asked.hasTask() ? call.setTask(asked.getTask()).setAwaitsEnd(true) : call.clearTask();
     }

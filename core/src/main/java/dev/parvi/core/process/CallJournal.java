@@ -59,12 +59,16 @@ final class CallJournal {
     /** Compensations have larger limits, because they must be able to undo all that the function has done. */
     private static final int FOR_COMPENSATIONS = 3;
 
+    private static final String MAY_BE_OTHER_WAIT =
+            ", which may be another wait; if only its time has changed, --force keeps the recorded deadline";
+
     private final TurnRunner.Start start;
     private final ProcessState state;
     private final FunctionGuard guard;
     private final TurnEffects effects;
     private final CallList calls;
     private final Compensations compensations;
+    private final ChangedWaits changedWaits;
     private final ProcessRecord.Builder unstored = ProcessRecord.newBuilder();
     private final ProcessWrite.Builder next = ProcessWrite.newBuilder().setNextTurn(true);
 
@@ -174,6 +178,7 @@ final class CallJournal {
         this.effects = effects;
         this.calls = new CallList(state.getCallsList());
         this.visits = new CallList(state.getVisitsList());
+        this.changedWaits = new ChangedWaits(calls.all(), start.wasForced());
         this.commands = state.getCommands();
         this.compensations = new Compensations(start.isOverridden());
         compensations.onStop(isAbandoned());
@@ -230,7 +235,7 @@ final class CallJournal {
         if (!start.wasForced() && !isAbandoned() && ProcessEngine.of(state).hasJournal() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
-        var difference = CallDifferences.describe(call, asked, start.wasForced());
+        var difference = differenceOf(call, asked);
         if (!difference.isEmpty() && !start.isForced() && !isAbandoned()) throw guard.differ(difference);
         onMade(call.getPlace(), asked);
         if (!EarlierUses.countsInputs(state) && !start.wasForced() && !isVisiting() && difference.isEmpty())
@@ -240,6 +245,17 @@ final class CallJournal {
         if (!difference.isEmpty()) call = list().set(CallDifferences.accept(call, asked));
         if (!Calls.isOpen(call) || call.getKind() == Kind.STEP && call.hasTask()) pass(call);
         return call;
+    }
+
+    private String differenceOf(ProcessCall recorded, ProcessCall.Builder asked) {
+        if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest())) {
+            var change = ChangedWaits.describe(recorded, asked);
+            if (!guard.uncatchable(() -> changedWaits.isSame(recorded, asked))) return change + MAY_BE_OTHER_WAIT;
+            // A rehearsal cancels the current wait.
+            if (effects.isRehearsal() && recorded.getCancelled())
+                start.host().observer().onAdvice(change + "; waits that have begun keep their deadlines");
+        }
+        return CallDifferences.describe(recorded, asked, start.wasForced());
     }
 
     private void onMade(int place, ProcessCall.Builder call) {
@@ -514,8 +530,15 @@ final class CallJournal {
         var over = repeat(call);
         if (over != null) return over;
         begin(call);
+        if (Calls.isTimed(call.build()) && !call.getDigest().isEmpty()) locate(call);
         throw await(wait.setCall(
                 ProcessEngine.of(state).hasJournal() ? call.setPlace(calls.all().size()) : call));
+    }
+
+    /** Records where the code begins a wait with a time. */
+    void locate(ProcessCall.Builder wait) {
+        if (!guard.uncatchable(() -> changedWaits.locate(wait)) && !start.isForced())
+            throw guard.differ("it has added a wait before the recorded wait for " + Calls.describe(wait.build()));
     }
 
     Stop await(ProcessWait.Builder wait) {

@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.process.StepSpec;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class Captures {
     }
 
     private static boolean isOurs(Object code) {
-        return code.getClass().getNestHost() == ProcessContext.class
+        return code.getClass().getNestHost() == StepSpec.class
                 || code.getClass().getNestHost() == ProcessSteps.class;
     }
 

@@ -125,22 +125,27 @@ final class Compensations {
 
     /**
      * Returns the effects since the last wait that nothing takes back, if a bug, an operator or a cancellation has stopped the function after them.
-     * Authors expect an end only at a wait: the last deposit of a transfer has no compensation, even if a mail follows it.
+     * Authors expect an end only at a wait: the last deposit of a transfer has no compensation, even if a mail follows it. If the function has had no effect since a signal, the result is that signal.
      */
     List<Integer> uncovered(List<ProcessCall> calls) {
         var places = new ArrayList<Integer>();
         if (!isStoppedBetweenWaits && calls.stream().noneMatch(RunEffects::isStopMarker)) return places;
         var later = position();
         var isCovered = false;
+        var hasEffect = false;
         for (var place = calls.size() - 1; place >= 0; place--) {
             var call = calls.get(place);
             var now = made.get(place);
             if (RunEffects.isOwnMarker(call) || !Calls.isCancellable(call) || call.getUndoes()) continue;
-            if (isWait(call)) break;
-            if (now == null) continue;
+            if (isWait(call)) {
+                if (RunEffects.isSignal(call) && !hasEffect) places.add(place);
+                break;
+            }
             if (call.getNumber() == 0
                     && call.getKind() != ProcessCall.Kind.STEP
                     && call.getKind() != ProcessCall.Kind.FAN_OUT) continue;
+            hasEffect = true;
+            if (now == null) continue;
             if (!now.position.equals(later)) isCovered = later.explicit > now.position.explicit;
             later = now.position;
             if (!isCovered && !now.hasUndo) places.add(place);

@@ -2,20 +2,20 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
-import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.RecordedClient;
 import dev.parvi.process.Awaitable;
 import dev.parvi.process.First;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.Secret;
+import dev.parvi.process.StepSpec;
 import dev.parvi.process.Task;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEngine;
@@ -114,10 +114,21 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+        if (command.method().isQuery() && guard.progress().isPresent()) return askInStep(command);
         if (lists.isInDelivery()) return lists.askInDelivery(command);
         guard.enter();
         if (!commands.isInGroup()) journal.endAbandonedUndo();
         return commands.ask(command, false);
+    }
+
+    /** The reply is not recorded. The step waits here, because the host decides when its thread runs. */
+    private CompletableFuture<CommandOutcome> askInStep(EntityCommand query) {
+        var host = scope.start().host();
+        var fault = EntityIds.faultOf(query.id(), host.idBytesMax());
+        return CompletableFuture.completedFuture(
+                fault.isEmpty()
+                        ? host.await(CommandRetries.ask(host, query.withKey("", false)))
+                        : Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
     }
 
     @Override
@@ -159,41 +170,14 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     }
 
     @Override
-    public <T> T step(String name, Class<T> type, Step<T> code) {
-        return step(name, type, Retry.forever(), code);
-    }
-
-    @Override
-    public <T> T step(String name, Class<T> type, Retry retry, Step<T> code) {
+    public <T> T step(StepSpec<T> step) {
         enterInOrder();
-        return steps.run(new ProcessSteps.Request<>(name, ByteString.EMPTY, type, retry, code), null);
+        return steps.run(guard.guarded(step::parts));
     }
 
     @Override
-    public void step(String name, Action code) {
-        step(name, void.class, ProcessSteps.withoutResult(code));
-    }
-
-    @Override
-    public <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
-        enterInOrder();
-        return steps.run(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), null);
-    }
-
-    @Override
-    public <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
-        enterInOrder();
-        return steps.run(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), undo);
-    }
-
-    @Override
-    public <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
-        return start(() -> steps.start(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), null));
-    }
-
-    @Override
-    public <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
-        return start(() -> steps.start(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), undo));
+    public <T> Task<T> startStep(StepSpec<T> step) {
+        return start(() -> steps.start(guard.guarded(step::parts)));
     }
 
     @Override
@@ -285,23 +269,19 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
                     .onAdvice("process.status has no effect in a turn that has begun without a journal");
     }
 
-    private ByteString digestOf(Object input) {
-        return guard.guarded(() -> ResultValues.digestOf(input));
-    }
-
     @Override
     public void sleep(Duration time) {
-        await(Kind.SLEEP, "", Calls.lasting(time));
+        await(Kind.SLEEP, "", Calls.lasting(time), 0);
     }
 
     @Override
     public void sleepUntil(Instant time) {
-        await(Kind.SLEEP, "", ProcessWait.newBuilder().setUntil(Calls.timestamp(time)));
+        await(Kind.SLEEP, "", ProcessWait.newBuilder().setUntil(Calls.timestamp(time)), 0);
     }
 
     @Override
     public <M extends Message> Optional<M> awaitSignal(String rpc, M prototype, Duration timeout) {
-        var call = await(Kind.SIGNAL, rpc, Calls.lasting(timeout));
+        var call = await(Kind.SIGNAL, rpc, Calls.lasting(timeout), 0);
         return call.hasValue() ? Optional.of(journal.read(prototype, call)) : Optional.empty();
     }
 
@@ -311,22 +291,35 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         if (any.length == 0) throw guard.misuse("first needs a signal, a task or a time");
         var signals = new TreeMap<String, Awaitable.Signal>();
         var started = new ArrayList<Task<?>>();
-        var end = Instant.MAX;
+        var times = new ArrayList<Instant>();
         for (var each : any)
             if (each instanceof Awaitable.Signal signal) signals.put(signal.rpc(), requireOwn(signal));
             else if (each instanceof Task<?> task) started.add(task);
-            else if (each instanceof Awaitable.Until until && until.time().isBefore(end)) end = until.time();
+            else if (each instanceof Awaitable.Until until) times.add(until.time());
+        var deadline = TaskWaits.Deadline.earliestOf(times);
+        var end = deadline.time();
         if (signals.size() > 1) requireJournal("first with several signals");
         var call = !started.isEmpty()
-                ? tasks.first(started, signals.keySet(), end)
+                ? tasks.first(started, signals.keySet(), deadline)
                 : await(
                         signals.isEmpty() ? Kind.SLEEP : Kind.SIGNAL,
                         String.join(Calls.OR, signals.keySet()),
-                        ProcessWait.newBuilder().setUntil(Calls.timestamp(end)));
+                        ProcessWait.newBuilder().setUntil(Calls.timestamp(end)),
+                        deadline.earliest());
         for (var task : started) if (tasks.hasWon(task, call)) return new First(task, task);
         if (!call.hasValue()) return new First(until(end), end);
         var winner = Objects.requireNonNull(signals.get(Calls.signalOf(call)));
         return new First(winner, journal.read(winner.prototype(), call));
+    }
+
+    @Override
+    public void discardUnused(Awaitable... signals) {
+        enterOutsideOfVisits("discard signals, because a replay skips it");
+        for (var each : signals) {
+            if (!(each instanceof Awaitable.Signal signal))
+                throw guard.misuse("discardUnused takes only signals, such as ON_APPROVE");
+            scope.run().discardUnused(requireOwn(signal).rpc());
+        }
     }
 
     private Awaitable.Signal requireOwn(Awaitable.Signal signal) {
@@ -334,8 +327,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         if (method == null
                 || !ProcessService.isSignal(signal.rpc())
                 || !method.request().equals(signal.prototype()))
-            throw guard.misuse(
-                    signal.rpc() + " is a signal of another process; pass the constants of this one to first");
+            throw guard.misuse(signal.rpc() + " is a signal of another process; pass the constants of this one");
         return signal;
     }
 
@@ -370,12 +362,14 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
                 () -> guard.isLive(journal::isLive));
     }
 
-    /** Only its time tells a wait from one that a release has added before it. */
-    private ProcessCall await(Kind kind, String name, ProcessWait.Builder wait) {
+    /** @param earliest as in {@link TaskWaits.Deadline} */
+    private ProcessCall await(Kind kind, String name, ProcessWait.Builder wait, int earliest) {
         enterInOrder();
         var asked = journal.call(kind, name);
-        if (ProcessEngine.of(scope.start().state()).hasJournal())
+        if (ProcessEngine.of(scope.start().state()).hasJournal()) {
             asked.setDigest(wait.build().toByteString());
+            if (earliest > 0) asked.getSiteBuilder().setEarliest(earliest);
+        }
         var call = journal.repeatOrAwait(asked, wait);
         if (call.getCancelled()) throw journal.endPart();
         return call;

@@ -79,7 +79,8 @@ final class FunctionGuard {
         }
         synchronized (this) {
             if (progress().isPresent())
-                throw misuse("a step cannot use its process, because a replay skips it; return a result instead");
+                throw misuse(
+                        "a step cannot use its process, except for queries, because a replay skips it; return a result instead");
             if (thread != Thread.currentThread())
                 throw misuse(
                         "the process is used on another thread, so a replay could have another order; use a loop, or process.all");

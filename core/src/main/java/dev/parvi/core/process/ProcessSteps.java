@@ -1,14 +1,14 @@
 package dev.parvi.core.process;
 
-import com.google.protobuf.ByteString;
 import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.LimitRules;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
-import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.StepOutcome;
+import dev.parvi.process.StepSpec;
+import dev.parvi.process.StepSpec.Parts;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.ProcessEngine;
@@ -54,12 +54,6 @@ final class ProcessSteps {
     private final Map<RuntimeException, Begun<?>> failures = new IdentityHashMap<>(2);
     private boolean isUndoing;
 
-    /**
-     * @param input its digest; empty if there is none
-     * @param type {@code void.class} for a step without a result
-     */
-    record Request<T>(String name, ByteString input, Class<T> type, Retry retry, ProcessContext.Step<T> code) {}
-
     private record Outcome<T>(
             String key,
             String undoKey,
@@ -81,20 +75,12 @@ final class ProcessSteps {
         this.engine = ProcessEngine.of(scope.start().state());
     }
 
-    @SuppressWarnings("NullAway")
-    static ProcessContext.Step<Void> withoutResult(ProcessContext.Action code) {
-        return key -> {
-            code.run(key);
-            return null;
-        };
+    <T> T run(Parts<T> step) {
+        return run(step, callOf(step));
     }
 
-    <T> T run(Request<T> step, ProcessContext.@Nullable Undo<T> undo) {
-        return run(step, callOf(step), undo);
-    }
-
-    private <T> T run(Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo) {
-        var begun = begin(step, asked, undo, needsTask(step) || hangsTooOften(asked));
+    private <T> T run(Parts<T> step, ProcessCall.Builder asked) {
+        var begun = begin(step, asked, needsTask(step) || hangsTooOften(asked));
         waits.all(List.of(begun.place));
         var result = begun.result(false);
         scope.run().settle(begun.place);
@@ -110,7 +96,7 @@ final class ProcessSteps {
 
     void undo(RuntimeException failure) {
         var failed = stepOf(failure, "undo");
-        if (failed.undo == null)
+        if (failed.step.undo() == null)
             throw guard.misuse(Calls.describe(waits.callAt(failed.place))
                     + " has no undo for process.undo; pass one as its last argument");
         failed.undo();
@@ -131,20 +117,20 @@ final class ProcessSteps {
         throw guard.misuse("process." + method + " needs the exception that a step of this process has thrown");
     }
 
-    <T> StartedTasks.Work<T> start(Request<T> step, ProcessContext.@Nullable Undo<T> undo) {
-        return begin(step, callOf(step), undo, true);
+    <T> StartedTasks.Work<T> start(Parts<T> step) {
+        return begin(step, callOf(step), true);
     }
 
     /** Returns a step that has an outcome or a task. */
-    private <T> Begun<T> begin(
-            Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo, boolean asTask) {
+    private <T> Begun<T> begin(Parts<T> step, ProcessCall.Builder asked, boolean asTask) {
+        var undo = step.undo();
         if (undo != null) journal.requireFunction();
         if (undo != null && engine.hasJournal()) Compensations.countUndo(asked);
         var call = journal.repeat(asked);
         var isRepeated = call != null && engine.hasJournal();
         if (call == null) call = add(step, asked, asTask);
 
-        var begun = new Begun<>(step, call.getPlace(), undo);
+        var begun = new Begun<>(step, call.getPlace());
         // An undo that does not end is reported as its step.
         if (isUndoing) scope.run().settle(begun.place);
         if (undo != null) scope.run().undoOnFailure(begun::undo);
@@ -153,7 +139,7 @@ final class ProcessSteps {
                     Calls.describe(call)
                             + " uses other values in a replay, such as a new UUID or time; take them from process.secret, process.random(), process.now() or a step");
         var runsAgain =
-                scope.start().isForced() && !Tasks.isPendingStep(call) && !StepResults.isReadable(call, step.type);
+                scope.start().isForced() && !Tasks.isPendingStep(call) && !StepResults.isReadable(call, step.type());
         if (call.hasTask()) onTask(runsAgain ? journal.update(Calls.reopened(call)) : call, step);
         else if (call.getCancelled()) throw journal.endPart();
         else if (Calls.isOpen(call) || runsAgain) {
@@ -167,8 +153,8 @@ final class ProcessSteps {
         return begun;
     }
 
-    private ProcessCall add(Request<?> step, ProcessCall.Builder asked, boolean asTask) {
-        if (step.type != void.class) guard.guarded(() -> StepResults.supported(step.type));
+    private ProcessCall add(Parts<?> step, ProcessCall.Builder asked, boolean asTask) {
+        if (step.type() != void.class) guard.guarded(() -> StepResults.supported(step.type()));
         journal.begin(asked);
         requireDistinct(step, asked);
         // The key depends on events that may be erased before this one.
@@ -176,39 +162,38 @@ final class ProcessSteps {
         return asTask ? journal.add(asked.setTask(taskOf(step, false))) : journal.open(asked);
     }
 
-    private void requireDistinct(Request<?> step, ProcessCall.Builder asked) {
+    private void requireDistinct(Parts<?> step, ProcessCall.Builder asked) {
         var state = scope.start().state();
-        var first = asked.clone().setName(step.name).build();
-        var repeats = !asked.getName().equals(step.name) || EarlierUses.of(state, first) > 0;
+        var first = asked.clone().setName(step.name()).build();
+        var repeats = !asked.getName().equals(step.name()) || EarlierUses.of(state, first) > 0;
         if (repeats && Races.forbidRepetition(state, journal.calls().all(), first))
-            throw guard.misuse("the step \"" + step.name + "\" repeats "
-                    + (step.input.isEmpty() ? "without an input" : "with the same input")
+            throw guard.misuse("the step \"" + step.name() + "\" repeats "
+                    + (step.input().isEmpty() ? "without an input" : "with the same input")
                     + " after waits for signals or tasks. A restore could change their order, and swap the keys of the passes;"
                     + " give each its own input, such as the number of the invoice, or let this pass run with --force");
     }
 
-    private void onTask(ProcessCall call, Request<?> step) {
-        StepResults.rehearse(scope, call, step.type);
+    private void onTask(ProcessCall call, Parts<?> step) {
+        StepResults.rehearse(scope, call, step.type());
         if (!Tasks.isPendingStep(call)) return;
         if (call.getOptional()) journal.update(call.toBuilder().clearOptional());
         guard.guarded(() -> {
             if (host.process(scope.start().process().type().name()).isPresent())
-                step.retry.limit().ifPresent(limit -> host.limits().define(limit, host.observer()::onAdvice));
+                step.retry().limit().ifPresent(limit -> host.limits().define(limit, host.observer()::onAdvice));
             scope.effects().onTask(call.getPlace(), () -> new StepCode(scope, call, step));
             return call;
         });
     }
 
     private final class Begun<T> implements StartedTasks.Work<T> {
-        private final Request<T> step;
+        private final Parts<T> step;
         private final int place;
-        private final ProcessContext.@Nullable Undo<T> undo;
+
         private boolean isUndone;
 
-        Begun(Request<T> step, int place, ProcessContext.@Nullable Undo<T> undo) {
+        Begun(Parts<T> step, int place) {
             this.step = step;
             this.place = place;
-            this.undo = undo;
         }
 
         @Override
@@ -221,7 +206,7 @@ final class ProcessSteps {
             var call = waits.closed(place);
             var state = scope.start().state();
             if (isUndone) throw failure(call, "the step was cancelled and undone");
-            if (call.hasValue()) return read(call, step.type);
+            if (call.hasValue()) return read(call, step.type());
             if (call.hasRejection())
                 throw journal.blame(
                         call.getRejects()
@@ -246,7 +231,7 @@ final class ProcessSteps {
         @Override
         public void undo() {
             var done = waits.callAt(place);
-            var code = undo;
+            var code = step.undo();
             if (code == null || isUndone || !RunEffects.hasBegun(done)) return;
             isUndone = scope.run().undo(place, () -> {
                 runUndo(step, done, code);
@@ -260,49 +245,49 @@ final class ProcessSteps {
         }
     }
 
-    private ProcessCall.Builder callOf(Request<?> step) {
-        if (step.name.length() > NAME_LENGTH_MAX && step.input.isEmpty() || step.name.length() > 2 * NAME_LENGTH_MAX)
+    private ProcessCall.Builder callOf(Parts<?> step) {
+        if (step.name().length() > NAME_LENGTH_MAX && step.input().isEmpty()
+                || step.name().length() > 2 * NAME_LENGTH_MAX)
             throw guard.misuse(
                     "the name of a step is longer than " + NAME_LENGTH_MAX + " characters; pass the data as its input");
         var countsApart = journal.isCompensating() && !scope.keys().areEarlier();
-        int number = counts.merge(List.of(step.name, step.input, countsApart), 1, Integer::sum);
-        if (number == 2 && step.input.isEmpty())
+        int number = counts.merge(List.of(step.name(), step.input(), countsApart), 1, Integer::sum);
+        if (number == 2 && step.input().isEmpty())
             host.observer()
-                    .onAdvice("the step \"" + step.name
+                    .onAdvice("the step \"" + step.name()
                             + "\" repeats without an input, so a replay in another order would confuse its passes; write process.step(\""
-                            + step.name + "\", input, ...)");
-        var call = journal.call(ProcessCall.Kind.STEP, number == 1 ? step.name : step.name + " #" + number)
-                .setDigest(step.input);
+                            + step.name() + "\", input, ...)");
+        var call = journal.call(ProcessCall.Kind.STEP, number == 1 ? step.name() : step.name() + " #" + number)
+                .setDigest(step.input());
         call.setUndoes(call.getUndoesChild());
-        if (call.getName().contains(" #") && !keys.add(countsApart + ProcessKeys.hex(step.input) + call.getName()))
+        if (call.getName().contains(" #") && !keys.add(countsApart + ProcessKeys.hex(step.input()) + call.getName()))
             throw guard.misuse(
                     "the process has " + Calls.describe(call.build()) + " twice; pass the number as its input");
-        return host.isStrict() && engine.hasJournal() ? call.setCaptured(Captures.plainValuesOf(step.code)) : call;
+        return host.isStrict() && engine.hasJournal() ? call.setCaptured(Captures.plainValuesOf(step.code())) : call;
     }
 
     /** The input of an undo is the key of its step, so its own key does not depend on how far the function has got. */
-    private <T> void runUndo(Request<T> step, ProcessCall done, ProcessContext.Undo<T> undo) {
+    private <T> void runUndo(Parts<T> step, ProcessCall done, ProcessContext.Undo<T> undo) {
         var key = scope.keys().ofStep(done);
-        var result = done.hasValue() ? read(done, step.type) : null;
+        var result = done.hasValue() ? read(done, step.type()) : null;
         var retry = Retry.forever()
                 .within(
-                        step.retry.timeout().compareTo(Retry.forever().timeout()) > 0
-                                ? step.retry.timeout()
+                        step.retry().timeout().compareTo(Retry.forever().timeout()) > 0
+                                ? step.retry().timeout()
                                 : Retry.forever().timeout());
-        var request = new Request<>(
-                UNDO + step.name,
-                ResultValues.digestOf(key),
-                void.class,
-                step.retry
+        var request = StepSpec.of(
+                        UNDO + step.name(),
+                        own -> undo.run(new Outcome<>(key, own, !done.hasValue(), RunEffects.isRefused(done), result)))
+                .input(key)
+                .retry(step.retry()
                         .limit()
                         .map(limit -> done.hasValue() ? limit : limit.urgent())
                         .map(retry::limitedBy)
-                        .orElse(retry),
-                withoutResult(own ->
-                        undo.run(new Outcome<>(key, own, !done.hasValue(), RunEffects.isRefused(done), result))));
+                        .orElse(retry))
+                .parts();
         isUndoing = true;
         try {
-            run(request, callOf(request).setUndoes(journal.part() == 0), null);
+            run(request, callOf(request).setUndoes(journal.part() == 0));
         } finally {
             isUndoing = false;
         }
@@ -313,8 +298,8 @@ final class ProcessSteps {
     }
 
     /** Records the outcome, or a task if the attempt may still run. Otherwise it ends the turn until the next attempt. */
-    private void attempt(ProcessCall open, Request<?> step) {
-        var timeout = Collections.min(List.of(step.retry.timeout(), Retry.TIMEOUT_MAX));
+    private void attempt(ProcessCall open, Parts<?> step) {
+        var timeout = Collections.min(List.of(step.retry().timeout(), Retry.TIMEOUT_MAX));
         journal.store(ProcessRecord.newBuilder()
                 .setAttempt(ProcessAttempt.newBuilder()
                         .setNode(host.nodeId())
@@ -343,19 +328,19 @@ final class ProcessSteps {
     }
 
     /** Returns whether a step must not occupy its turn. */
-    private boolean needsTask(Request<?> step) {
-        var needs = step.retry.limit().isPresent()
-                || step.retry.timeout().compareTo(Retry.TIMEOUT_MAX) > 0
-                || !host.lengthOf(step.name).isZero();
+    private boolean needsTask(Parts<?> step) {
+        var needs = step.retry().limit().isPresent()
+                || step.retry().timeout().compareTo(Retry.TIMEOUT_MAX) > 0
+                || !host.lengthOf(step.name()).isZero();
         if (needs && engine.isEarlier())
             host.observer()
-                    .onAdvice("the step \"" + step.name
+                    .onAdvice("the step \"" + step.name()
                             + "\" has no limit and at most 50 s in a turn that has begun without a journal");
         return needs && engine.hasJournal();
     }
 
-    private ProcessTask.Builder taskOf(Request<?> step, boolean mayHaveBegun) {
-        return policyOf(step.retry)
+    private ProcessTask.Builder taskOf(Parts<?> step, boolean mayHaveBegun) {
+        return policyOf(step.retry())
                 .setSinceMillis(host.tick().millis())
                 .setBegun(mayHaveBegun ? 1 : 0)
                 .setTrace(scope.start().event().event().getTrace());

@@ -1,5 +1,7 @@
 package dev.parvi.core.process;
 
+import static dev.parvi.process.journal.Calls.OWN_MARKER;
+
 import com.google.protobuf.ByteString;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Rejection;
@@ -10,6 +12,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.ProcessEngine;
+import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -22,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -30,7 +35,7 @@ import java.util.stream.Collectors;
  * stored. Not thread-safe.
  */
 final class RunEffects {
-    private static final String OWN_MARKER = "parvi: ";
+
     private static final String STOP_MARKER = OWN_MARKER + "stop";
 
     private final ProcessState state;
@@ -41,6 +46,7 @@ final class RunEffects {
     private final BitSet settled = new BitSet();
     private final BitSet settledParts = new BitSet();
     private final BitSet abandonedUndos = new BitSet();
+    private final Set<String> discarded = new TreeSet<>();
     private OptionalInt failedUndo = OptionalInt.empty();
 
     RunEffects(TurnRunner.Start start, ProcessKeys keys, FunctionGuard guard, CallJournal journal) {
@@ -116,6 +122,15 @@ final class RunEffects {
     /** Notes that the current compensation has left nothing unreported. */
     void settlePart() {
         settledParts.set(journal.part());
+    }
+
+    void discardUnused(String signal) {
+        discarded.add(signal);
+    }
+
+    /** Returns the rpcs of the signals that need no report. */
+    Set<String> discarded() {
+        return discarded;
     }
 
     void unsettle(int place) {
@@ -200,14 +215,18 @@ final class RunEffects {
                     results.put(call.getName(), call);
         var owed = journal.part() > 0 ? owedCompensations(calls) : new HashMap<String, UnsettledEffect>();
         if (start.isOverridden()) settleUndoneSteps(calls);
-        journal.compensations().uncovered(calls).forEach(settled::clear);
+        var uncovered = journal.compensations().uncovered(calls);
+        uncovered.forEach(settled::clear);
         var unmet = journal.calls().outstanding().map(ProcessCall::getPlace).collect(Collectors.toSet());
         var hasChanged = !owed.isEmpty();
         for (var call : calls) {
             var effect = isOwnMarker(call)
                     ? Optional.ofNullable(owed.remove(call.getName()))
                     : settled.get(call.getPlace()) ? Optional.<UnsettledEffect>empty() : effectOf(call, results);
-            if (start.wasForced() && isSignal(call) && unmet.contains(call.getPlace())) effect = effect("", true);
+            if (isSignal(call)
+                    && !discarded.contains(Calls.signalOf(call))
+                    && (start.wasForced() && unmet.contains(call.getPlace()) || uncovered.contains(call.getPlace())))
+                effect = Optional.of(Unsettled.ofSignal(call));
             if (effect.isEmpty() && !call.hasUnsettled()) continue;
             var marked = call.toBuilder().clearUnsettled();
             effect.ifPresent(marked::setUnsettled);
@@ -220,7 +239,7 @@ final class RunEffects {
         if (hasChanged) journal.write(ProcessWrite.newBuilder());
     }
 
-    private static boolean isSignal(ProcessCall call) {
+    static boolean isSignal(ProcessCall call) {
         return call.hasValue()
                 && (call.getKind() == ProcessCall.Kind.SIGNAL
                         || !call.getSignal().isEmpty());

@@ -6,7 +6,6 @@ import dev.parvi.entity.StepFailed;
 import dev.parvi.process.Task;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,7 +78,7 @@ final class StartedTasks {
     }
 
     /** Returns the wait that is over, as {@link TaskWaits#first} does. */
-    ProcessCall first(List<Task<?>> tasks, Set<String> signals, Instant until) {
+    ProcessCall first(List<Task<?>> tasks, Set<String> signals, TaskWaits.Deadline until) {
         var own = tasks.stream().<Handle<?>>map(this::own).distinct().toList();
         var over = waits.first(own.stream().map(task -> task.work.place()).toList(), signals, until);
         for (var task : own) {

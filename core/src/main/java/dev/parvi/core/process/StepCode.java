@@ -11,6 +11,7 @@ import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.MemoryErrors;
+import dev.parvi.process.StepSpec;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEngine;
 import dev.parvi.protobuf.ProcessCall;
@@ -33,14 +34,14 @@ final class StepCode {
     private final TurnRunner.Scope scope;
     private final TurnHost host;
     private final ProcessCall call;
-    private final ProcessSteps.Request<?> step;
+    private final StepSpec.Parts<?> step;
     private final StepProgress progress;
     private final ProcessEngine engine;
     private final HangingSteps.Attempt attempt;
     private volatile @Nullable Throwable thrown;
     private volatile long reactsUntil = Long.MIN_VALUE;
 
-    StepCode(TurnRunner.Scope scope, ProcessCall call, ProcessSteps.Request<?> step) {
+    StepCode(TurnRunner.Scope scope, ProcessCall call, StepSpec.Parts<?> step) {
         this.scope = scope;
         this.host = scope.start().host();
         this.call = call;
@@ -51,7 +52,7 @@ final class StepCode {
                 new HangingSteps.Step(scope.start().process().type().name(), call.getName()));
     }
 
-    ProcessSteps.Request<?> step() {
+    StepSpec.Parts<?> step() {
         return step;
     }
 

@@ -18,6 +18,18 @@ final class TaskWaits {
     private final TurnRunner.Scope scope;
     private final CallJournal journal;
 
+    /**
+     * The end of a wait for the first of several things.
+     *
+     * @param earliest which of several times it is, from 1 on; otherwise 0
+     */
+    record Deadline(Instant time, int earliest) {
+        static Deadline earliestOf(List<Instant> times) {
+            var time = times.stream().min(Instant::compareTo).orElse(Instant.MAX);
+            return new Deadline(time, times.size() > 1 ? times.indexOf(time) + 1 : 0);
+        }
+    }
+
     TaskWaits(TurnRunner.Scope scope) {
         this.scope = scope;
         this.journal = scope.journal();
@@ -35,11 +47,12 @@ final class TaskWaits {
                 .distinct()
                 .toList();
         if (!tasks.isEmpty())
-            await(describe(tasks, " and "), ProcessJoin.newBuilder().addAllMembers(tasks), ProcessWait.newBuilder());
+            await(describe(tasks, " and "), ProcessJoin.newBuilder().addAllMembers(tasks), ProcessWait.newBuilder(), 0);
     }
 
     /** Returns the wait with its winner, with its signal, or with neither after the time. */
-    ProcessCall first(List<Integer> places, Set<String> signals, Instant until) {
+    ProcessCall first(List<Integer> places, Set<String> signals, Deadline deadline) {
+        var until = deadline.time();
         var join = ProcessJoin.newBuilder()
                 .setMode(ProcessJoin.Mode.FIRST)
                 .addAllMembers(places)
@@ -51,11 +64,13 @@ final class TaskWaits {
                 describe(places, Calls.OR)
                         + (signals.isEmpty() ? "" : " or the signal " + String.join(Calls.OR, signals)),
                 join,
-                wait);
+                wait,
+                deadline.earliest());
     }
 
-    private ProcessCall await(String name, ProcessJoin.Builder join, ProcessWait.Builder wait) {
+    private ProcessCall await(String name, ProcessJoin.Builder join, ProcessWait.Builder wait, int earliest) {
         var asked = journal.call(ProcessCall.Kind.TASKS, name).setJoin(join);
+        if (earliest > 0) asked.getSiteBuilder().setEarliest(earliest);
         asked.setDigest(OutcomeRecords.digest(
                 wait.clone().setCall(ProcessCall.newBuilder().setJoin(join)).build()));
         var over = journal.repeat(asked);
@@ -66,6 +81,7 @@ final class TaskWaits {
         if (over != null && over.getCancelled()) throw journal.endPart();
         if (over != null) return over;
         journal.begin(asked);
+        if (join.getTimed()) journal.locate(asked);
         throw endTurn(wait.setCall(asked));
     }
 

@@ -109,13 +109,29 @@ public final class TurnRunner {
     /** Replays a process without effects, cancels it there, and runs each compensation up to its first effect. Fails with what would hold it. */
     public static CompletableFuture<Void> rehearse(
             TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state) {
+        return rehearse(host, process, last, state, true);
+    }
+
+    /** Like {@link #rehearse}, but runs no compensation, and so no code that the process has not reached. */
+    public static CompletableFuture<Void> replay(
+            TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state) {
+        return rehearse(host, process, last, state, false);
+    }
+
+    private static CompletableFuture<Void> rehearse(
+            TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state, boolean compensates) {
         var waits = new ProcessWaits(state, Instant.ofEpochMilli(host.tick().millis()));
         var cancelled = state.hasWait()
                 ? ProcessEvents.apply(state, waits.cancelled(state.getWait().getCall()))
                 : state;
         var start = new Start(host, process, last, cancelled, false);
         var untraced = Activity.within("");
-        return run(start, untraced, new JournalEffects(start, untraced, true));
+        return run(start, untraced, new JournalEffects(start, untraced, true) {
+            @Override
+            public boolean endsWithPart() {
+                return !compensates;
+            }
+        });
     }
 
     static CompletableFuture<Void> run(Start start, Activity activity, TurnEffects effects) {
@@ -246,7 +262,8 @@ public final class TurnRunner {
             if (!journal.isAbandoned()) journal.requireMet("");
         }
         scope.run().markUnsettled();
-        journal.write(ProcessWrite.newBuilder().setEnd(end));
+        journal.write(
+                ProcessWrite.newBuilder().setEnd(end.addAllDiscarded(scope.run().discarded())));
         return null;
     }
 

@@ -25,7 +25,7 @@
  *
  * <p>A large wire first waits for its approval. That unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>. The
  * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins a turn.
- * After {@code continueWith}, it has a new request instead, and empties the journal.
+ * After {@code continueWith}, it has a new request instead, and empties the journal. The {@code Mailbox} of the entity decides about a signal that no wait takes.
  *
  * <h2>Tasks</h2>
  *
@@ -37,7 +37,7 @@
  * <h2>The end of a run</h2>
  *
  * <p>{@code RunEffects} notes which effects the function has taken, kept or undone. Before the run ends, it marks the calls of all others, and the
- * entity keeps them beyond the run ({@code Unsettled}). Before a next run, the event <b>counted</b> adds the steps to {@code EarlierUses}, from which
+ * entity keeps them beyond the run ({@code Unsettled}). At the end of the process, the entity adds the unused signals. Before a next run, the event <b>counted</b> adds the steps to {@code EarlierUses}, from which
  * their next keys follow. {@code Races} decides when such a count is too little to tell two steps apart.
  *
  * <h2>Failures</h2>
@@ -55,6 +55,8 @@
  * <p>A replay must make the recorded calls in their order, with at least as many compensations between them, and must be able to read their outcomes.
  * Nothing takes effect before it has met all of them. Otherwise the process is held, as it is for a bug, a limit or a misuse. All of these unwind the
  * function with a {@code Stop}, so only a decision of the business reaches it as a {@code Rejection}.
+ *
+ * <p>The time of a wait may differ, if {@code ChangedWaits} finds that it is still the same wait. Its deadline is in the state, and stays.
  *
  * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal has
  * the function's failure with their number, and no release can revoke it. An operator can abandon the part that is held; the next one then follows.

@@ -23,6 +23,9 @@ public final class Calls {
     /** Separates the rpcs in the name of a wait for several signals. */
     public static final String OR = " or ";
 
+    /** Begins the names of the markers that Parvi adds. */
+    public static final String OWN_MARKER = "parvi: ";
+
     /** Begins the name of the call for a secret. The name of a list is a type, which has no space. */
     private static final String SECRET = "the secret ";
 
@@ -152,6 +155,7 @@ public final class Calls {
                 .clearTask()
                 .clearProgress()
                 .clearFailure()
+                .clearSite()
                 .clearFanOut();
         if (call.hasValue()) rest.setValue(ByteString.EMPTY);
         if (call.hasRejection())

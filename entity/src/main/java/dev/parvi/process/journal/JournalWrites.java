@@ -158,10 +158,12 @@ public final class JournalWrites {
     }
 
     private ProcessEvent ended(ProcessEnded.Builder end) {
-        end.setTime(Calls.timestamp(waits.now()))
+        var signals = Unsettled.markersOfSignals(state, end);
+        end.addAllCalls(signals)
+                .setTime(Calls.timestamp(waits.now()))
                 .addAllParents(state.getParentsList())
                 .setHasWaited(state.getHasWaited())
-                .setUnsettled(Unsettled.countMarked(state));
+                .setUnsettled(Unsettled.countMarked(state) + signals.size());
         if (Unsettled.leavesEffects(state, end.getStatus())
                 || end.getCallsList().stream().anyMatch(ProcessCall::getLeavesEffects))
             end.getResultBuilder().setLeavesEffects(true);

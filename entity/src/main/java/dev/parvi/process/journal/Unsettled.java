@@ -1,23 +1,59 @@
 package dev.parvi.process.journal;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessEndedOrBuilder;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.UnsettledEffect;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps the effects that the runs of a process have neither accepted nor undone. The last turn of a run has marked their calls. */
+/** Keeps the effects that the runs of a process have neither accepted nor undone, and the signals that it has not taken. The last turn of a run has marked their calls. */
 public final class Unsettled {
     /** The reply of {@code Get} must fit into a message between nodes. */
     private static final int SHOWN_MAX = 200;
+
+    private static final String SIGNAL = "the signal ";
 
     private Unsettled() {}
 
     static int countMarked(ProcessState state) {
         return (int)
                 state.getCallsList().stream().filter(ProcessCall::hasUnsettled).count();
+    }
+
+    /**
+     * Returns a marked call for each signal that an ending process has neither taken nor discarded. Only the entity can find them, because a signal may arrive
+     * during the last turn.
+     */
+    static List<ProcessCall> markersOfSignals(ProcessState state, ProcessEndedOrBuilder end) {
+        var place = end.getCallsList().stream()
+                .mapToInt(call -> call.getPlace() + 1)
+                .reduce(state.getCallsCount(), Math::max);
+        var markers = new ArrayList<ProcessCall>();
+        for (var signal : state.getSignalsList()) {
+            if (signal.getKind() != ProcessCall.Kind.SIGNAL
+                    || end.getDiscardedList().contains(signal.getName())) continue;
+            markers.add(Calls.of(ProcessCall.Kind.MARKER, Calls.OWN_MARKER + "signal")
+                    .setPlace(place++)
+                    .setValue(ByteString.EMPTY)
+                    .setUnsettled(ofSignal(signal))
+                    .build());
+        }
+        return markers;
+    }
+
+    /** Returns the report of a signal, or of a wait that a signal has ended. */
+    public static UnsettledEffect ofSignal(ProcessCall call) {
+        var effect = UnsettledEffect.newBuilder()
+                .setWhat(SIGNAL + Calls.signalOf(call))
+                .setSucceeded(true);
+        if (call.getTimeMillis() > 0) effect.setReceivedAt(Calls.timestamp(Instant.ofEpochMilli(call.getTimeMillis())));
+        return effect.build();
     }
 
     /** Returns whether a parent must assume that effects of this process stand, even after its compensations or its undo. */
@@ -59,6 +95,10 @@ public final class Unsettled {
     }
 
     public static String describe(UnsettledEffect effect) {
+        if (effect.getWhat().startsWith(SIGNAL))
+            return effect.getWhat() + " was acknowledged"
+                    + (effect.hasReceivedAt() ? " at " + Calls.instant(effect.getReceivedAt()) : "")
+                    + ", and was neither taken nor discarded";
         return effect.getWhat() + (effect.getWhat().endsWith(effect.getKey()) ? "" : " with the key " + effect.getKey())
                 + (effect.getSucceeded() ? " has succeeded" : " may have taken effect") + " in run " + effect.getRun()
                 + ", and was neither accepted nor undone";

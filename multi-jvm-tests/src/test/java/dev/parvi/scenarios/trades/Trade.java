@@ -30,6 +30,7 @@ public final class Trade extends TradeProcess {
     /** Released data has trades that wait, and these must not time out. */
     private static final Duration APPROVAL_WAIT = Duration.ofDays(36_500);
 
+    private final Duration approvalWait;
     private final HttpClient http = HttpClient.newHttpClient();
     private final URI provider;
 
@@ -38,13 +39,14 @@ public final class Trade extends TradeProcess {
 
     public Trade(Settings settings) {
         this.provider = settings.uri("trade.provider");
+        this.approvalWait = settings.duration("trade.approval-wait", APPROVAL_WAIT);
         this.bugs = Path.of(settings.string("trade.bugs"));
     }
 
     @Override
     protected TradeResult run(TradeRequest request, ProcessContext process) {
         if (request.getRuns() > 0) return chargeInRuns(request.getRuns(), process);
-        if (request.getWaitsFirst() && awaitApprove(process, APPROVAL_WAIT).isEmpty())
+        if (request.getWaitsFirst() && awaitApprove(process, approvalWait).isEmpty())
             throw new IllegalStateException("the test approves each trade");
         var id = process.id();
         var price = 1 + process.random().nextInt(PRICE_MAX);
@@ -59,7 +61,7 @@ public final class Trade extends TradeProcess {
         var wires = WireClient.blocking(process);
         process.onFailure(() -> wires.run("back-" + id, wire("to-" + id, "from-" + id, price)));
         wires.run(id, wire("from-" + id, "to-" + id, price));
-        if (request.getWaits() && awaitApprove(process, APPROVAL_WAIT).isEmpty())
+        if (request.getWaits() && awaitApprove(process, approvalWait).isEmpty())
             throw new IllegalStateException("the test approves each trade");
         var tip = process.random().nextLong();
         process.step("charge", key -> call(id, "2/charge", key, tip));
@@ -73,7 +75,7 @@ public final class Trade extends TradeProcess {
                 "charge",
                 process.id().equals("old") ? left % 2 : left,
                 key -> call(process.id(), left + "/charge", key, 0));
-        if (awaitApprove(process, APPROVAL_WAIT).isEmpty() || left == 1) return TradeResult.getDefaultInstance();
+        if (awaitApprove(process, approvalWait).isEmpty() || left == 1) return TradeResult.getDefaultInstance();
         return process.continueWith(TradeRequest.newBuilder().setRuns(left - 1).build());
     }
 

@@ -46,18 +46,18 @@ final class HeldProcessTest extends SerialHost {
             charge:a wait                         | charge:b wait                         | force   | a
             charge:a wait                         | charge:b wait reject                  | force   | a
             charge:a wait                         | charge:b wait continue                | force   | a
-            charge:a wait                         | charge:b wait                         | abandon | a
+            charge:a wait                         | charge:b wait                         | abandon | a signal
             charge:a wait                         | step:a wait reject                    | force   | a
             charge:a wait                         | step:a wait                           | force   |
             charge:a wait                         | charge:b step:a wait reject           | force   | a
             pay:a wait                            | pay:b wait                            | force   | jar/a
-            pay:a refund:a wait                   | pay:b wait                            | abandon | jar/a compensation
+            pay:a refund:a wait                   | pay:b wait                            | abandon | jar/a signal compensation
             query:a wait                          | query:b wait                          | force   |
             visit:a wait                          | wait                                  | force   | fan-out
             undone:a wait                         | wait                                  | force   |
             step:a refund:a step:b wait           | step:a step:c charge:b wait reject    | force   | compensation
             step:a wait                           | step:a                                | force   | signal
-            step:a refund:a wait                  | step:a step:b refund:a wait           | abandon | compensation
+            step:a refund:a wait                  | step:a step:b refund:a wait           | abandon | signal compensation
             step:a refund:a wait                  | step:a step:b refund:a wait reject    | force   |
             step:a refund:a wait                  | step:a refund:a step:b wait reject    | force   |
             step:a refund:a wait                  | step:a charge:b wait reject           | force   | compensation
@@ -112,7 +112,8 @@ final class HeldProcessTest extends SerialHost {
         code = "charge:a wait " + next;
         resume(false);
 
-        assertCancelledWith("a", "undo a");
+        if (next.equals("continue")) assertCancelledWith("a", "undo a");
+        else assertCancelledBeforeSignalWith("a", "undo a");
     }
 
     @ParameterizedTest
@@ -253,7 +254,7 @@ final class HeldProcessTest extends SerialHost {
 
         assertThat(effects).containsExactly("a", "b", "a");
         assertThat(stateOf("e").getStatus()).isEqualTo(Status.COMPLETED);
-        assertThat(unsettled()).isEmpty();
+        assertThat(unsettled()).isEqualTo(second.contains("wait") ? List.of() : List.of("signal"));
     }
 
     @Test
@@ -280,7 +281,7 @@ final class HeldProcessTest extends SerialHost {
         code = "query:b charge:a wait charge:c";
         resume(true);
 
-        assertCancelledWith("a", "undo a");
+        assertCancelledBeforeSignalWith("a", "undo a");
     }
 
     private void start(String first) {
@@ -400,6 +401,13 @@ final class HeldProcessTest extends SerialHost {
 
     private void assertHeld(HoldReason reason) {
         assertThat(stateOf("e").getHold().getReason()).isEqualTo(reason);
+    }
+
+    /** The function has had no effect since the signal that has ended its wait. */
+    private void assertCancelledBeforeSignalWith(String... expected) {
+        assertThat(effects).containsExactly(expected);
+        assertThat(stateOf("e").getStatus()).isEqualTo(Status.CANCELLED);
+        assertThat(unsettled()).containsExactly("signal");
     }
 
     private void assertCancelledWith(String... expected) {

@@ -46,6 +46,7 @@ final class Interpreter {
     private final String name;
     private final boolean isRetyped;
     private boolean isRejected;
+    private long timeFactor = 1;
 
     private Interpreter(ProcessContext process, Note request, Oracle oracle, boolean isRetyped) {
         this.isRetyped = isRetyped;
@@ -68,6 +69,7 @@ final class Interpreter {
 
     private Note run(Program program, boolean isSecond) {
         var function = program.functionOf(process.id());
+        if (isSecond && program.edit() == Program.Edit.RETIME) timeFactor = 2;
         var hasMarker = program.isMarked() && !function.first().equals(function.second());
         oracle.onReplay(name, process.random().nextLong());
         try {
@@ -91,11 +93,26 @@ final class Interpreter {
                     .toList());
             for (var n = 0; n < results.size(); n++)
                 expectPrice(statement.effects().get(n), statement.result(), results.get(n));
-        } else for (var item : statement.items()) run(statement, statement.number() + item);
+        } else for (var item : statement.items()) runAtOwnSite(statement, statement.number() + item);
+    }
+
+    /** Each statement of real code has a line of its own, from which Parvi identifies its wait. */
+    @SuppressWarnings("DuplicateBranches")
+    private void runAtOwnSite(Statement statement, String label) {
+        switch (statement.number()) {
+            case 1 -> run(statement, label);
+            case 2 -> run(statement, label);
+            case 3 -> run(statement, label);
+            case 4 -> run(statement, label);
+            case 5 -> run(statement, label);
+            case 6 -> run(statement, label);
+            case 7 -> run(statement, label);
+            default -> run(statement, label);
+        }
     }
 
     private void run(Statement statement, String label) {
-        var time = Duration.ofSeconds(statement.number());
+        var time = Duration.ofSeconds(statement.number() * timeFactor);
         switch (statement.kind()) {
             case COMMAND -> {
                 expect(label, name + " " + label, addAndWait(TILL, label).getText());

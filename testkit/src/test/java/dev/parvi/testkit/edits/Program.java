@@ -33,7 +33,9 @@ record Program(Function parent, Function child, Edit edit, boolean isMarked) {
         TOGGLE_COMPENSATION,
         REORDER_LOOP,
         RETYPE_RESULT,
-        RETYPE_SIGNAL
+        RETYPE_SIGNAL,
+        /** All waits take twice as long. */
+        RETIME
     }
 
     record Function(List<Statement> first, List<Statement> second) {
@@ -72,7 +74,7 @@ record Program(Function parent, Function child, Edit edit, boolean isMarked) {
                     !after.equals(before) && random.nextInt(3) == 0);
             if (edit == Edit.RETYPE_SIGNAL
                     ? program.parent.has(Kind.SIGNAL::equals)
-                    : edit == Edit.NONE || !after.equals(before)) return program;
+                    : edit == Edit.NONE || edit == Edit.RETIME || !after.equals(before)) return program;
         }
     }
 

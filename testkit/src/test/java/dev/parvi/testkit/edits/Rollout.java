@@ -110,7 +110,7 @@ class Rollout extends SerialHost {
     /** Deploys the other release. A marker does not protect a rollback, because the first release lacks the new branch. */
     private void deploy() {
         isSecond = !isSecond;
-        mayDiffer |= program.edit() != Edit.NONE && !(program.isMarked() && isSecond);
+        mayDiffer |= program.edit() != Edit.NONE && program.edit() != Edit.RETIME && !(program.isMarked() && isSecond);
         trace.add(isSecond ? "deployment" : "rollback");
         verify();
     }

@@ -290,6 +290,11 @@ public final class MemoryNode implements EntityClient {
         @Override
         public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
             var outcome = decide(command.withDeadline(Instant.MAX));
+            // Turns and senders share one thread here, so the sender must pause until the turn is over.
+            if (outcome instanceof NotServing early
+                    && early.reason()
+                            .equals(OutcomeKinds.turnUnderWay(command.entity()).reason()))
+                outcome = OutcomeKinds.fullMailbox(command.entity());
             return CompletableFuture.completedFuture(
                     outcome instanceof NotServing absent && !OutcomeKinds.isMailboxFull(outcome)
                             ? Rejection.of(Rejection.Code.NOT_FOUND, absent.reason())

@@ -154,9 +154,11 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
         return delayed.computeIfAbsent(process, first -> new ArrayList<>()).add(onRoom);
     }
 
-    /** Lets the senders to a full mailbox try again when its process has moved on. */
+    /** Lets the senders to a full mailbox try again when its process has moved on, or is held. */
     void onStored(Logs.Entry event) {
-        if (!delayed.containsKey(event.log()) || !ProcessEvents.endsTurn(StoredCalls.eventIn(event))) return;
+        if (!delayed.containsKey(event.log())) return;
+        var stored = StoredCalls.eventIn(event);
+        if (!ProcessEvents.endsTurn(stored) && !stored.getRecorded().hasHold()) return;
         for (var resume : Objects.requireNonNull(delayed.remove(event.log()))) alarms.after(Duration.ZERO, resume);
     }
 

@@ -15,8 +15,10 @@ public final class UnsettledReports {
     }
 
     public synchronized void report(String sentence, Consumer<String> fail) {
-        var advice =
-                sentence + ". Give it an undo, join its task, or pass its StepFailed to process.undo or process.keep";
+        var advice = sentence
+                + (sentence.endsWith("discarded")
+                        ? ". Give its rpc the option only_if_awaited, or pass it to process.discardUnused"
+                        : ". Give it an undo, join its task, or pass its StepFailed to process.undo or process.keep");
         if (fails) fail.accept(advice);
         else if (warnings < WARNINGS_MAX)
             System.getLogger("dev.parvi.testkit")

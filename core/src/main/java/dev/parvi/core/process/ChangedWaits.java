@@ -1,0 +1,117 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCallOrBuilder;
+import dev.parvi.protobuf.ProcessWait;
+import dev.parvi.protobuf.WaitSite;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline. Not thread-safe.
+ *
+ * <p>The journal shows nothing of the code after its last call, so it cannot show that the code has put another wait in a place. The {@linkplain WaitSites site}
+ * of the wait does.
+ *
+ * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before that call.
+ * Otherwise only the names of signals and tasks remain: such a wait counts as the same unless more of its kind follow it in the code than in the journal. A sleep has no name,
+ * so it holds the process.
+ */
+final class ChangedWaits {
+    private static final ByteString NO_TIME = ProcessWait.newBuilder()
+            .setUntil(Calls.timestamp(Instant.MAX))
+            .build()
+            .toByteString();
+
+    private final List<ProcessCall> calls;
+    private final boolean mayBeReordered;
+
+    /** The times that the last waits have lost. The passes of a loop share a site, so only these show that a pass was added before them. */
+    private final Set<Replaced> replaced = new HashSet<>();
+
+    private record Replaced(List<WaitSite.Frame> site, ByteString time) {}
+
+    /** @param mayBeReordered whether an operator has accepted calls in another order */
+    ChangedWaits(List<ProcessCall> calls, boolean mayBeReordered) {
+        this.calls = calls;
+        this.mayBeReordered = mayBeReordered;
+    }
+
+    /** Returns whether the code asks for the recorded wait, although its digest differs. */
+    boolean isSame(ProcessCall recorded, ProcessCall.Builder asked) {
+        if (!differsOnlyInTime(recorded, asked)) return false;
+        var isLast = mayBeReordered || isAmongLast(recorded.getPlace(), recorded);
+        var site = WaitSites.current();
+        if (replaced.contains(new Replaced(site, asked.getDigest()))) return false;
+        if (isLast) replaced.add(new Replaced(site, recorded.getDigest()));
+        if (recorded.getSite().getFramesCount() > 0)
+            return WaitSites.areSame(recorded.getSite().getFramesList(), site);
+        return !isLast
+                || recorded.getKind() != ProcessCall.Kind.SLEEP
+                        && WaitSites.countLater(site)
+                                <= calls.stream()
+                                        .skip(recorded.getPlace() + 1L)
+                                        .filter(call -> isAlike(call, recorded))
+                                        .count();
+    }
+
+    /** Gives a new wait its site. Returns false if it has the time of a recorded wait, whose deadline an added pass has just taken. */
+    boolean locate(ProcessCall.Builder wait) {
+        var site = WaitSites.current();
+        wait.getSiteBuilder().addAllFrames(site);
+        return !replaced.contains(new Replaced(site, wait.getDigest())) || !isAmongLast(calls.size() - 1, wait);
+    }
+
+    /** Code without a time does not expect a timeout, and code with several asks which one has come. */
+    private static boolean differsOnlyInTime(ProcessCall recorded, ProcessCall.Builder asked) {
+        return recorded.getSite().getEarliest() == asked.getSite().getEarliest()
+                && (recorded.hasJoin()
+                        ? asked.getJoin().getTimed()
+                                && recorded.getJoin().toBuilder()
+                                        .clearWinner()
+                                        .build()
+                                        .equals(asked.getJoin())
+                        : !recorded.getDigest().equals(NO_TIME)
+                                && !asked.getDigest().equals(NO_TIME));
+    }
+
+    /** Returns whether the journal has only waits like this one from the place on. A replay may leave out markers and optional calls. */
+    private boolean isAmongLast(int place, ProcessCallOrBuilder wait) {
+        for (var call : calls.subList(place, calls.size()))
+            if (!isAlike(call, wait)
+                    && call.getKind() != ProcessCall.Kind.MARKER
+                    && !RunEffects.isOwnMarker(call)
+                    && !call.getOptional()) return false;
+        return true;
+    }
+
+    private static boolean isAlike(ProcessCall call, ProcessCallOrBuilder wait) {
+        return call.getKind() == wait.getKind()
+                && call.getName().equals(wait.getName())
+                && call.getCompensates() == wait.getCompensates();
+    }
+
+    /** Returns the end of a sentence about a wait whose digest differs. It is the same for all processes that one change concerns. */
+    static String describe(ProcessCall recorded, ProcessCallOrBuilder asked) {
+        var wait = "it waits for " + Calls.describe(recorded);
+        if (recorded.hasJoin()) return wait + " with other tasks or another time";
+        var before = Calls.parse(ProcessWait.getDefaultInstance(), recorded.getDigest());
+        var now = Calls.parse(ProcessWait.getDefaultInstance(), asked.getDigest());
+        return wait + " with another time"
+                + (before.hasDuration() && now.hasDuration() ? ", " + text(now) + " instead of " + text(before) : "");
+    }
+
+    private static String text(ProcessWait wait) {
+        var time = Duration.ofSeconds(
+                wait.getDuration().getSeconds(), wait.getDuration().getNanos());
+        return time.isPositive() && time.equals(Duration.ofDays(time.toDays()))
+                ? time.toDays() + "d"
+                : time.toString().substring(2).toLowerCase(Locale.ROOT);
+    }
+}
