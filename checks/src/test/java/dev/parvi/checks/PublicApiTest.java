@@ -73,12 +73,7 @@ class PublicApiTest {
 
     /** The offered top-level classes that are newer than the baseline. */
     private static final List<String> ADDED = List.of(
-            "client.Batch",
-            "entity.NoteEffect",
-            "entity.Times",
-            "process.Secret",
-            "process.ShortSteps",
-            "process.StepSpec");
+            "client.Batch", "entity.NoteEffect", "entity.Times", "process.Secret", "process.Steps", "process.StepSpec");
 
     /** The members of the baseline that the manual does not show and that are deleted, in the notation of japicmp. */
     private static final List<String> REMOVED = List.of(

@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
  * <p>A method without a documented exception throws none for valid arguments. The context that Parvi passes to a function implements all methods
  * that are declared here; their default bodies exist for test doubles.
  */
-public interface ProcessContext extends EntityClient, ShortSteps {
+public interface ProcessContext extends EntityClient, Steps {
     /** Returns the id of the process. */
     String id();
 
@@ -87,27 +87,6 @@ public interface ProcessContext extends EntityClient, ShortSteps {
     }
 
     /**
-     * Runs code that calls another system, and records its result. An exception of the code fails only its attempt. By default, the step is repeated until it
-     * succeeds, with pauses that start at one second and double up to five minutes.
-     *
-     * <p>The code may send queries through this context. Their replies are not recorded, so personal data need not enter the journal:
-     *
-     * <pre>{@code
-     * process.step("sms", key -> sms.send(key, people.get(id).getPhone()));  // right: reads the number when it is needed
-     * var phone = people.get(id).getPhone();                                // wrong: replays use it even after an erasure
-     * }</pre>
-     *
-     * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB.
-     *
-     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
-     */
-    @Override
-    default <T> T step(StepSpec<T> step) {
-        throw new UnsupportedOperationException("this context has no steps");
-    }
-
-    /**
      * Runs the undo of a step that has given up. Its request may have taken effect, so a function that catches {@link StepFailed} calls this method or
      * {@link #keep}. Otherwise {@code Get} lists the step under {@code unsettled} after the run, unless it was {@linkplain StepFailed#isRefused refused}.
      *
@@ -139,22 +118,6 @@ public interface ProcessContext extends EntityClient, ShortSteps {
 
     /** Like {@link #keep(StepFailed)}, for a step whose code has thrown this rejection. Does nothing for the rejection of an entity or a child. */
     default void keep(Rejection rejection) {}
-
-    /**
-     * Starts a {@linkplain #step(StepSpec) step}, and does not wait for it. Its code sees the variables of the function as
-     * they are here.
-     *
-     * <pre>{@code
-     * var export = process.startStep(StepSpec.of("export", URI.class, key -> ...).retry(Retry.forever().within(Duration.ofHours(2))));
-     * if (process.first(export, ON_STOP).is(export)) publish(export.join());
-     * }</pre>
-     *
-     * <p>It does not throw the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
-     */
-    @Override
-    default <T> Task<T> startStep(StepSpec<T> step) {
-        throw new UnsupportedOperationException("this context has no tasks");
-    }
 
     /**
      * Starts another process, and does not wait for its result.

@@ -118,6 +118,14 @@ final class ChangedDurationTest extends ErrandFixture {
     }
 
     @Test
+    void a_wait_that_is_added_while_the_first_moves_to_a_method_holds_the_process() {
+        assertHeld(change(process -> process.sleep(ofDays(5)), process -> {
+            process.sleep(ofDays(1));
+            pause(process, 5);
+        }));
+    }
+
+    @Test
     void a_removed_wait_holds_the_process() {
         assertHeld(change(
                 process -> {

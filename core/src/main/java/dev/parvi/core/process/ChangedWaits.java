@@ -35,7 +35,12 @@ final class ChangedWaits {
     /** The times that the last waits have lost. The passes of a loop share a site, so only these show that a pass was added before them. */
     private final Set<Replaced> replaced = new HashSet<>();
 
-    private record Replaced(List<WaitSite.Frame> site, ByteString time) {}
+    private record Replaced(List<WaitSite.Frame> site, ByteString time) {
+        /** The sites show a move within one method, but not into a method that it calls. */
+        boolean mayHaveMovedTo(List<WaitSite.Frame> other, ByteString otherTime) {
+            return time.equals(otherTime) && (site.equals(other) || site.size() != other.size());
+        }
+    }
 
     /** @param mayBeReordered whether an operator has accepted calls in another order */
     ChangedWaits(List<ProcessCall> calls, boolean mayBeReordered) {
@@ -48,7 +53,7 @@ final class ChangedWaits {
         if (!differsOnlyInTime(recorded, asked)) return false;
         var isLast = mayBeReordered || isAmongLast(recorded.getPlace(), recorded);
         var site = WaitSites.current();
-        if (replaced.contains(new Replaced(site, asked.getDigest()))) return false;
+        if (hasReplacedTime(site, asked)) return false;
         if (isLast) replaced.add(new Replaced(site, recorded.getDigest()));
         if (recorded.getSite().getFramesCount() > 0)
             return WaitSites.areSame(recorded.getSite().getFramesList(), site);
@@ -65,7 +70,11 @@ final class ChangedWaits {
     boolean locate(ProcessCall.Builder wait) {
         var site = WaitSites.current();
         wait.getSiteBuilder().addAllFrames(site);
-        return !replaced.contains(new Replaced(site, wait.getDigest())) || !isAmongLast(calls.size() - 1, wait);
+        return !hasReplacedTime(site, wait) || !isAmongLast(calls.size() - 1, wait);
+    }
+
+    private boolean hasReplacedTime(List<WaitSite.Frame> site, ProcessCallOrBuilder wait) {
+        return replaced.stream().anyMatch(each -> each.mayHaveMovedTo(site, wait.getDigest()));
     }
 
     /** Code without a time does not expect a timeout, and code with several asks which one has come. */

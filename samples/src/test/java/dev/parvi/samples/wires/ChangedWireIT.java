@@ -4,12 +4,14 @@ import static dev.parvi.samples.wires.WireTest.wire;
 import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
 import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.core.inspection.Verification.Finding;
+import dev.parvi.core.inspection.WaitingProcesses;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.process.ProcessTimeline;
@@ -32,6 +34,7 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
+import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.AccountConsumer;
@@ -60,6 +63,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -195,6 +199,46 @@ final class ChangedWireIT {
         assertThat(end("waiting")).isEqualTo(ProcessInfo.Status.COMPLETED);
         assertThat(Stream.of("first", "second", "third").map(ChangedWireIT::balance))
                 .containsOnly(1L);
+    }
+
+    @Test
+    void the_check_at_a_start_names_changed_durations_and_runs_no_compensation() {
+        var compensations = new AtomicInteger();
+        LongFunction<Consumer<ProcessContext>> sleeping = days -> process -> {
+            process.onFailure(compensations::incrementAndGet);
+            process.sleep(Duration.ofDays(days));
+        };
+        var next = new Release();
+        for (var id : List.of("longer", "added")) {
+            begin(id, sleeping.apply(5));
+            WireHttpClient.of(parvi, id)
+                    .get()
+                    .until(ProcessInfo::hasWaitsUntil)
+                    .within(WAIT_MAX)
+                    .send();
+        }
+        next.functions.putAll(IN_USE.functions);
+        next.functions.put("longer", sleeping.apply(7));
+        next.functions.put("added", process -> {
+            process.onFailure(compensations::incrementAndGet);
+            process.sleep(Duration.ofDays(1));
+            process.sleep(Duration.ofDays(5));
+        });
+
+        try (var store = openStore()) {
+            var lists = ClientWithLists.forConsumers(command -> fail("the check only reads the store"), store);
+            var waiting = WaitingProcesses.replay(new StoreAdapter(store), lists, next);
+            assertThat(waiting.holds())
+                    .anyMatch(line -> line.contains("wire/added, will be held") && line.contains("1d instead of 5d"))
+                    .noneMatch(line -> line.contains("wire/longer"));
+            assertThat(waiting.advice())
+                    .anyMatch(line -> line.contains("wire/longer") && line.contains("7d instead of 5d"));
+        }
+        assertThat(compensations).hasValue(0);
+        for (var id : List.of("longer", "added")) {
+            run(new ProcessesCommand(), "wire/" + id, "--cancel");
+            assertThat(end(id)).isEqualTo(ProcessInfo.Status.CANCELLED);
+        }
     }
 
     @Test

@@ -9,15 +9,44 @@ import dev.parvi.process.ProcessContext.Step;
 import dev.parvi.process.ProcessContext.Undo;
 
 /**
- * Short forms of the usual steps of a {@link ProcessContext}. Each passes its arguments to a {@link StepSpec}, which describes them and allows all other
- * combinations. A {@link Retry} in the place of the input is the policy of a step without an input.
+ * The steps of a {@link ProcessContext}. A {@link StepSpec} describes any step. The other methods are short forms of the usual ones, and pass their
+ * arguments to a {@code StepSpec}. A {@link Retry} in the place of the input is the policy of a step without an input.
  */
-public interface ShortSteps {
-    /** See {@link ProcessContext#step(StepSpec)}. */
-    <T> T step(StepSpec<T> step);
+public interface Steps {
+    /**
+     * Runs code that calls another system, and records its result. An exception of the code fails only its attempt. By default, the step is repeated until it
+     * succeeds, with pauses that start at one second and double up to five minutes.
+     *
+     * <p>The code may send queries through its process. Their replies are not recorded, so personal data need not enter the journal:
+     *
+     * <pre>{@code
+     * process.step("sms", key -> sms.send(key, people.get(id).getPhone()));  // right: reads the number when it is needed
+     * var phone = people.get(id).getPhone();                                // wrong: replays use it even after an erasure
+     * }</pre>
+     *
+     * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB.
+     *
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
+     */
+    default <T> T step(StepSpec<T> step) {
+        throw new UnsupportedOperationException("this context has no steps");
+    }
 
-    /** See {@link ProcessContext#startStep(StepSpec)}. */
-    <T> Task<T> startStep(StepSpec<T> step);
+    /**
+     * Starts a {@linkplain #step(StepSpec) step}, and does not wait for it. Its code sees the variables of the function as
+     * they are here.
+     *
+     * <pre>{@code
+     * var export = process.startStep(StepSpec.of("export", URI.class, key -> ...).retry(Retry.forever().within(Duration.ofHours(2))));
+     * if (process.first(export, ON_STOP).is(export)) publish(export.join());
+     * }</pre>
+     *
+     * <p>It does not throw the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
+     */
+    default <T> Task<T> startStep(StepSpec<T> step) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
 
     /** Runs a step. */
     default void step(String name, Action code) {
