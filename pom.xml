@@ -67,7 +67,6 @@
     <protobuf.version>4.36.1</protobuf.version>
     <jazzer.version>0.30.0</jazzer.version>
     <google.common.protos.version>2.85.0</google.common.protos.version>
-    <protovalidate.version>1.3.0</protovalidate.version>
     <cel.version>0.14.0</cel.version>
     <caffeine.version>3.3.1</caffeine.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -203,7 +202,6 @@
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${google.common.protos.version}</version></dependency>
-      <dependency><groupId>build.buf</groupId><artifactId>protovalidate</artifactId><version>${protovalidate.version}</version></dependency>
       <!-- The one that protovalidate was built with. -->
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>

@@ -36,6 +36,7 @@
     <!-- The version of Parvi. ./release builds with another one. -->
     <revision>0.1.0-SNAPSHOT</revision>
     <parvi.version>${revision}</parvi.version>
+    <protovalidate.version>1.3.0</protovalidate.version>
     <!-- The address of the public repository, which Maven Central requires. ./release fills it in. -->
     <parvi.url/>
   </properties>
@@ -58,6 +59,8 @@
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-cluster</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-drill</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId><version>${parvi.version}</version></dependency>
+      <!-- A project shares its options with the node. -->
+      <dependency><groupId>build.buf</groupId><artifactId>protovalidate</artifactId><version>${protovalidate.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

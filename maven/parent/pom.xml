@@ -18,7 +18,6 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <protobuf.version>4.36.1</protobuf.version>
-    <protovalidate.version>1.3.0</protovalidate.version>
     <junit.version>5.14.4</junit.version>
     <!-- What the generator writes; http-client adds the client for other programs. -->
     <parvi.generate>entity,consumer</parvi.generate>
@@ -32,7 +31,6 @@
     <dependencies>
       <!-- A project shares it with the node. -->
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>build.buf</groupId><artifactId>protovalidate</artifactId><version>${protovalidate.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
