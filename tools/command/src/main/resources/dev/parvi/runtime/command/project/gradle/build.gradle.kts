@@ -24,7 +24,11 @@ dependencies {
 }
 
 tasks.withType<JavaCompile>().configureEach { options.release = 25 }
-@kotlin-target@tasks.test { useJUnitPlatform() }
+@kotlin-target@tasks.test {
+    useJUnitPlatform()
+    // Prints why a test has failed.
+    testLogging.exceptionFormat = org.gradle.api.tasks.testing.logging.TestExceptionFormat.FULL
+}
 
 // Generates the messages, and the base classes of entities and consumers.
 val protos = file("src/main/protobuf")
