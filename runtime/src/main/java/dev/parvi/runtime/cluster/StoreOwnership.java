@@ -34,7 +34,9 @@ public final class StoreOwnership {
                 "The store belongs to the cluster \"" + claim.cluster() + "\", which claimed it from "
                         + claim.host()
                         + " on " + claim.since() + "; this node belongs to \"" + own
-                        + "\". Give it another store, or, when no node of \"" + claim.cluster()
+                        + "\". To join that cluster, set parvi.node.cluster=" + claim.cluster()
+                        + ": nodes with separate data folders need the same name."
+                        + " Otherwise give this node another store, or, when no node of \"" + claim.cluster()
                         + "\" runs any more, take it over with parvi store take-over.");
     }
 

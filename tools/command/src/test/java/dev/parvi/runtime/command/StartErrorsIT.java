@@ -159,7 +159,7 @@ class StartErrorsIT {
                 .isZero();
         assertFailure(
                 3,
-                "The store belongs to the cluster \"first\"",
+                "this node belongs to \"second\". To join that cluster, set parvi.node.cluster=first",
                 "run",
                 "--port",
                 "0",
