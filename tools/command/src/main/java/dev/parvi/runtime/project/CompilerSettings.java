@@ -1,29 +1,26 @@
 package dev.parvi.runtime.project;
 
+import static dev.parvi.runtime.project.Pom.find;
+import static dev.parvi.runtime.project.Pom.has;
+import static dev.parvi.runtime.project.Pom.text;
+
 import dev.parvi.protobuf.classes.ProjectClasses;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import javax.xml.XMLConstants;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
-import org.xml.sax.SAXException;
 
 /**
- * The settings with which Maven compiles the main sources, from the effective POM.
+ * The settings with which the build tool compiles the main sources.
  *
  * @param options for {@code javac}
- * @param needsMaven whether other settings change the result, such as further annotation processors or excluded files
+ * @param needsTool whether other settings change the result, such as further annotation processors or excluded files
  */
-record CompilerSettings(List<String> options, boolean checksClasses, boolean needsMaven) {
+record CompilerSettings(List<String> options, boolean checksClasses, boolean needsTool) {
     private static final Set<String> UNDERSTOOD = Set.of(
             "release",
             "source",
@@ -41,8 +38,8 @@ record CompilerSettings(List<String> options, boolean checksClasses, boolean nee
     /** Only lists the entities for the builds of IDEs. */
     private static final String OWN_ARGUMENT = "-Aparvi.services";
 
-    static CompilerSettings read(Path effectivePom) throws IOException {
-        var project = parse(effectivePom);
+    /** @param project of an effective POM */
+    static CompilerSettings of(Element project) {
         var plugins = find(project, "build", "plugins", "plugin")
                 .filter(plugin -> has(plugin, "artifactId", "maven-compiler-plugin"))
                 .toList();
@@ -71,43 +68,15 @@ record CompilerSettings(List<String> options, boolean checksClasses, boolean nee
         var encodings = Stream.concat(
                 Stream.ofNullable(settings.get("encoding")),
                 find(project, "properties", "project.build.sourceEncoding"));
-        var needsMaven = !UNDERSTOOD.containsAll(settings.keySet())
+        var needsTool = !UNDERSTOOD.containsAll(settings.keySet())
+                || find(project, "build", "plugins", "plugin")
+                        .anyMatch(plugin -> has(plugin, "artifactId", "kotlin-maven-plugin"))
+                || !Pom.folders(project, "sourceDirectory").allMatch(folder -> folder.endsWith(ProjectFiles.JAVA))
                 || !encodings.allMatch(encoding -> text(encoding).matches("(?i)UTF-?8"))
                 || !items.apply("compilerArgs")
                         .allMatch(argument -> text(argument).equals(OWN_ARGUMENT))
                 || !items.apply("annotationProcessorPaths").allMatch(path -> has(path, "groupId", "dev.parvi"));
         var isUnchecked = find(project, "properties").anyMatch(all -> has(all, ProjectClasses.CHECK, "false"));
-        return new CompilerSettings(options, !isUnchecked, needsMaven);
-    }
-
-    private static Element parse(Path file) throws IOException {
-        try {
-            var factory = DocumentBuilderFactory.newDefaultInstance();
-            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
-            return factory.newDocumentBuilder().parse(file.toFile()).getDocumentElement();
-        } catch (ParserConfigurationException | SAXException failure) {
-            throw new IOException(file + " is no POM", failure);
-        }
-    }
-
-    /** @param path the names of nested elements; {@code *} for any */
-    private static Stream<Element> find(Element root, String... path) {
-        var found = Stream.of(root);
-        for (var name : path)
-            found = found.flatMap(parent ->
-                            Stream.iterate(parent.getFirstChild(), Objects::nonNull, org.w3c.dom.Node::getNextSibling))
-                    .flatMap(node -> node instanceof Element element
-                                    && (name.equals("*") || element.getTagName().equals(name))
-                            ? Stream.of(element)
-                            : Stream.empty());
-        return found;
-    }
-
-    private static boolean has(Element parent, String name, String value) {
-        return find(parent, name).anyMatch(child -> text(child).equals(value));
-    }
-
-    private static String text(Element element) {
-        return element.getTextContent().strip();
+        return new CompilerSettings(options, !isUnchecked, needsTool);
     }
 }

@@ -14,16 +14,15 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
-import dev.parvi.runtime.project.ProjectFiles.Stamp;
 import dev.parvi.runtime.risks.RiskSettings;
 import dev.parvi.runtime.risks.StartRisks;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,6 +42,8 @@ public final class DevServer implements AutoCloseable {
     private final BiConsumer<Node, InetSocketAddress> announcement;
     private final EntityJars jars;
     private final ProjectFiles files;
+    private final String subject;
+    private final ToolRun toolRun;
     private final ProjectBuild build;
     private final ConnectionForwarder forwarder;
 
@@ -57,7 +58,7 @@ public final class DevServer implements AutoCloseable {
     /**
      * Listens on the client port.
      *
-     * @param project the folder of a Maven or Gradle project
+     * @param project the folder of a Maven or Gradle project, or of one of its modules
      * @param layers the settings of the node
      * @param output shows a line to the author
      * @param announcement receives the first node and the client address
@@ -67,10 +68,9 @@ public final class DevServer implements AutoCloseable {
             LayeredSettings layers,
             Consumer<String> output,
             BiConsumer<Node, InetSocketAddress> announcement) {
-        var folder = project.toAbsolutePath().normalize();
-        if (!ProjectFiles.isProject(folder))
-            throw StartFailure.usage(folder
-                    + " has no pom.xml or build.gradle.kts: use the folder of a project, such as parvi new creates.");
+        var start = project.toAbsolutePath().normalize();
+        var folder = ServedModule.in(start);
+        this.subject = folder.equals(start) ? "the project" : "the module " + start.relativize(folder);
         var config = RiskSettings.forThrowawayData(layers.effective());
         this.layers = layers;
         // The classes have no manifest, and parvi new names the folder like the artifact.
@@ -87,8 +87,12 @@ public final class DevServer implements AutoCloseable {
         this.jars = settings.entityFolders().isEmpty()
                 ? EntityJars.NONE
                 : EntityJars.copy(settings.entityFolders(), settings.data());
-        this.files = new ProjectFiles(folder, Thread::sleep);
-        this.build = new ProjectBuild(folder, EntityCatalog.loader(jars.folders()), output);
+        this.files = new ProjectFiles(Thread::sleep);
+        this.toolRun = new ToolRun(folder);
+        var tool = Files.exists(folder.resolve(ProjectFiles.POM))
+                ? new MavenRun(folder, start, toolRun)
+                : new GradleRun(folder, toolRun);
+        this.build = new ProjectBuild(folder, tool, files, EntityCatalog.loader(jars.folders()), output);
     }
 
     private static ConnectionForwarder listen(InetSocketAddress address) {
@@ -101,23 +105,21 @@ public final class DevServer implements AutoCloseable {
 
     /** Serves until the process ends. Throws {@link StartFailure} if a node cannot start for a reason outside the project. */
     public void run() throws InterruptedException {
-        output.accept("Building the project");
-        var built = files.scan();
-        reload(built);
+        output.accept("Building " + subject);
+        reload();
         while (true) {
-            var changed = files.awaitChange(built);
+            var changed = files.awaitChange();
             long began = System.nanoTime();
-            if (reload(changed))
-                printLine("reloaded " + names(ProjectFiles.difference(built, changed))
+            if (reload())
+                printLine("reloaded " + names(changed)
                         + String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - began) / 1e9));
-            built = changed;
         }
     }
 
-    private boolean reload(Map<Path, Stamp> changed) throws InterruptedException {
+    private boolean reload() throws InterruptedException {
         if (node == null) forwarder.hold();
         try {
-            serve(build.build(changed));
+            serve(build.build());
             return true;
         } catch (BuildFailure failure) {
             if (node == null) forwarder.refuse();
@@ -198,7 +200,7 @@ public final class DevServer implements AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
-        build.stop();
+        toolRun.stop();
         synchronized (this) {
             stop();
         }

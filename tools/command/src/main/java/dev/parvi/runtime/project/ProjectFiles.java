@@ -8,27 +8,27 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The files of a project that its code is built from. Changes are found by polling modification times and sizes, which works on
+ * The files that the code of a project is built from, in all of its modules. Changes are found by polling modification times and sizes, which works on
  * every file system and however an editor saves.
  */
 final class ProjectFiles {
     static final Path JAVA = Path.of("src", "main", "java");
-    static final Path PROTOBUF = Path.of("src", "main", "protobuf");
     static final Path RESOURCES = Path.of("src", "main", "resources");
     static final Path POM = Path.of("pom.xml");
     static final Path TARGET = Path.of("target");
-
-    private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle.kts", "build.gradle");
-    private static final List<String> GRADLE_SETTINGS =
-            List.of("settings.gradle.kts", "settings.gradle", "gradle.properties", "gradle/libs.versions.toml");
 
     private static final long POLL_INTERVAL_MILLIS = 100;
     /** Editors save in several steps, such as deleting a file and renaming another. */
@@ -36,8 +36,9 @@ final class ProjectFiles {
     /** Backups, locks and temporary files of editors. */
     private static final Pattern FOREIGN = Pattern.compile("[.#].*|.*~|.*\\.(?:sw[a-z]|tmp|bak|orig)|4913|.*___jb_.*");
 
-    private final Path project;
     private final Pause pause;
+    private Set<Path> watched = Set.of();
+    private Map<Path, Stamp> known = Map.of();
 
     /** Waits between two scans of the files. */
     interface Pause {
@@ -46,66 +47,81 @@ final class ProjectFiles {
 
     record Stamp(FileTime time, long length) {}
 
-    ProjectFiles(Path project, Pause pause) {
-        this.project = project;
+    ProjectFiles(Pause pause) {
         this.pause = pause;
     }
 
-    static boolean isProject(Path folder) {
-        return BUILD_FILES.stream().map(folder::resolve).anyMatch(Files::exists);
+    /** Returns the usual folders of the sources of a module. */
+    static List<Path> sourcesOf(Path module) {
+        return Stream.of("java", "kotlin", "protobuf", "proto", "resources")
+                .map(module.resolve(JAVA)::resolveSibling)
+                .toList();
     }
 
-    /** Returns the files by their paths in the project. */
-    Map<Path, Stamp> scan() {
-        var found = new TreeMap<Path, Stamp>();
-        for (var file : BUILD_FILES) collect(Path.of(file), "", found);
-        for (var file : GRADLE_SETTINGS) collect(Path.of(file), "", found);
-        collect(JAVA, "java", found);
-        collect(JAVA, ".kt", found);
-        collect(JAVA.resolveSibling("kotlin"), ".kt", found);
-        collect(PROTOBUF, "proto", found);
-        // The default of Gradle's protobuf plugin.
-        collect(PROTOBUF.resolveSibling("proto"), "proto", found);
-        collect(RESOURCES, "", found);
-        return found;
+    /** Returns the files as they were before the current build. */
+    Map<Path, Stamp> known() {
+        return known;
     }
 
-    /** Waits until the files are different from these, and no longer change. */
-    Map<Path, Stamp> awaitChange(Map<Path, Stamp> before) throws InterruptedException {
-        while (true) {
+    /**
+     * Watches these files and folders instead of the earlier ones. A build names its inputs only when it has read them, so a new input that
+     * was saved after the build began counts as changed.
+     */
+    void watch(Set<Path> inputs, Instant buildBegan) {
+        var next = new TreeMap<>(scan(inputs));
+        next.entrySet()
+                .removeIf(file -> isIn(watched, file.getKey())
+                        || file.getValue().time().toInstant().isAfter(buildBegan));
+        known.forEach((file, stamp) -> {
+            if (isIn(inputs, file)) next.put(file, stamp);
+        });
+        watched = inputs;
+        known = next;
+    }
+
+    private static boolean isIn(Set<Path> inputs, Path file) {
+        return Stream.iterate(file, Objects::nonNull, Path::getParent).anyMatch(inputs::contains);
+    }
+
+    /** Waits until the files are different from the known ones, and no longer change. Returns those that were added, changed or removed. */
+    List<Path> awaitChange() throws InterruptedException {
+        var before = known;
+        while (known.equals(before)) {
             pause.await(POLL_INTERVAL_MILLIS);
-            var now = scan();
-            if (now.equals(before)) continue;
-            var settled = awaitSettled(now);
-            if (!settled.equals(before)) return settled;
+            var now = scan(watched);
+            if (!now.equals(before)) known = awaitSettled(now);
         }
+        return difference(before, known);
     }
 
     private Map<Path, Stamp> awaitSettled(Map<Path, Stamp> changing) throws InterruptedException {
         var last = changing;
         while (true) {
             pause.await(SETTLE_MILLIS);
-            var now = scan();
+            var now = scan(watched);
             if (now.equals(last)) return now;
             last = now;
         }
     }
 
-    /** Returns the files that were added, changed or removed. */
-    static List<Path> difference(Map<Path, Stamp> before, Map<Path, Stamp> after) {
+    private static List<Path> difference(Map<Path, Stamp> before, Map<Path, Stamp> after) {
         var files = new TreeSet<>(before.keySet());
         files.addAll(after.keySet());
         files.removeIf(file -> before.containsKey(file) && before.get(file).equals(after.get(file)));
         return List.copyOf(files);
     }
 
-    private void collect(Path root, String extension, Map<Path, Stamp> found) {
+    /** Returns these files, and those in these folders. */
+    static Map<Path, Stamp> scan(Collection<Path> inputs) {
+        var found = new TreeMap<Path, Stamp>();
         var visitor = new SimpleFileVisitor<Path>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 var name = file.getFileName().toString();
-                if (name.endsWith(extension) && !FOREIGN.matcher(name).matches())
-                    found.put(project.relativize(file), new Stamp(attributes.lastModifiedTime(), attributes.size()));
+                // The build itself writes the lock files beside the contracts.
+                var isLock = name.endsWith(".lock") && !file.toString().contains(RESOURCES.toString());
+                if (!isLock && !FOREIGN.matcher(name).matches())
+                    found.put(file, new Stamp(attributes.lastModifiedTime(), attributes.size()));
                 return FileVisitResult.CONTINUE;
             }
 
@@ -116,7 +132,8 @@ final class ProjectFiles {
             }
         };
         try {
-            Files.walkFileTree(project.resolve(root), visitor);
+            for (var input : inputs) Files.walkFileTree(input, visitor);
+            return found;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -37,7 +37,7 @@ class CompilerSettingsTest {
             '' | <annotationProcessorPaths><path><groupId>org.mapstruct</groupId></path></annotationProcessorPaths>
             """)
     void other_settings_are_left_to_maven(String properties, String configuration) throws IOException {
-        assertThat(read(properties, configuration).needsMaven()).isTrue();
+        assertThat(read(properties, configuration).needsTool()).isTrue();
     }
 
     @Test
@@ -47,8 +47,8 @@ class CompilerSettingsTest {
     }
 
     private CompilerSettings read(String properties, String configuration) throws IOException {
-        return CompilerSettings.read(
-                Files.writeString(folder.resolve("pom.xml"), """
+        return CompilerSettings.of(
+                Pom.projects(Files.writeString(folder.resolve("pom.xml"), """
                 <project xmlns="http://maven.apache.org/POM/4.0.0"><properties>%s</properties><build><plugins>
                   <plugin><artifactId>other</artifactId><configuration><release>8</release></configuration></plugin>
                   <plugin><artifactId>maven-compiler-plugin</artifactId><executions>
@@ -56,6 +56,7 @@ class CompilerSettingsTest {
                     <execution><id>default-testCompile</id><configuration><release>11</release></configuration></execution>
                   </executions></plugin>
                 </plugins></build></project>
-                """.formatted(properties, configuration)));
+                """.formatted(properties, configuration)))
+                        .getFirst());
     }
 }

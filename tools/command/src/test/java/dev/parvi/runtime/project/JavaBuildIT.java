@@ -7,7 +7,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,18 +31,23 @@ class JavaBuildIT {
                 message Note {}
                 """);
         ProtoBuild.generate(generated, "order.proto");
-        var source = ProjectFiles.JAVA.resolve("Order.java");
         Files.createDirectories(project.resolve(ProjectFiles.JAVA));
-        var file = Files.writeString(project.resolve(source), """
+        Files.writeString(project.resolve(ProjectFiles.JAVA).resolve("Order.java"), """
                 package shop;
                 public class Order extends OrderProcess {
                     protected Note run(Note note, dev.parvi.process.ProcessContext process) { return note; }
                 }
                 """);
 
-        var classPath = new JavaBuild(project, mavenThatOnlyListsLibraries())
-                .compile(Map.of(source, new ProjectFiles.Stamp(Files.getLastModifiedTime(file), Files.size(file))))
-                .orElseThrow();
+        var libraries = Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .toList();
+        var settings = new CompilerSettings(List.of("-g"), true, false);
+        var built = new BuildTool.Output(settings, List.of(generated), libraries, List.of(), List.of());
+        var java = new JavaBuild(project, project.resolve("target/dev"));
+
+        java.compileGenerated(built);
+        var classPath = java.compile(built);
 
         var services = classPath.get(0).resolve("META-INF/services");
         assertThat(services.resolve("dev.parvi.entity.EventConsumer")).hasContent("shop.Order");
@@ -50,18 +55,5 @@ class JavaBuildIT {
         assertThat(classPath.get(0).resolve("shop/Order.class"))
                 .content(StandardCharsets.ISO_8859_1)
                 .contains("LocalVariableTable");
-    }
-
-    private MavenRun mavenThatOnlyListsLibraries() throws Exception {
-        Files.writeString(project.resolve(ProjectFiles.POM), "<project/>");
-        var libraries = Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1));
-        Files.write(
-                project.resolve("libraries"),
-                libraries.map(each -> "a:b:compile:" + each).toList());
-        var wrapper = Files.writeString(
-                project.resolve("mvnw"),
-                "#!/bin/sh\ncp libraries target/dev/draft/dependencies\ncp pom.xml target/dev/draft/effective-pom.xml\n");
-        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
-        return new MavenRun(project, new ToolRun(project));
     }
 }

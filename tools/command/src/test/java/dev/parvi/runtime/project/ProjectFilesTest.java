@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +23,8 @@ class ProjectFilesTest {
 
     /** What the editor does between two scans of the files. */
     private final Queue<Step> steps = new ArrayDeque<>();
+
+    private final ProjectFiles files = new ProjectFiles(this::step);
 
     private interface Step {
         void run() throws IOException;
@@ -72,10 +77,34 @@ class ProjectFilesTest {
         assertThat(changes()).containsExactly(Path.of("pom.xml"));
     }
 
+    @Test
+    void a_lock_file_that_the_build_writes_is_ignored() throws Exception {
+        steps.add(() -> write("src/main/protobuf/item.lock", "generated"));
+        steps.add(() -> write("src/main/resources/door.lock", "a change"));
+        assertThat(changes()).containsExactly(Path.of("src/main/resources/door.lock"));
+    }
+
+    @Test
+    void files_that_were_saved_during_a_build_are_changes_even_in_a_module_that_it_has_discovered() throws Exception {
+        var began = Instant.parse("2020-01-01T00:00:00Z");
+        files.watch(Set.of(project.resolve("src"), project.resolve("pom.xml")), Instant.MAX);
+        write("words/src/Before.java", "read by the build");
+        Files.setLastModifiedTime(project.resolve("words/src/Before.java"), FileTime.from(began.minusSeconds(1)));
+        write("words/src/During.java", "perhaps missed");
+        Files.delete(project.resolve(ITEM));
+
+        files.watch(Set.of(project.resolve("src"), project.resolve("words")), began);
+
+        assertThat(awaitChange()).containsExactly(ITEM, Path.of("words/src/During.java"));
+    }
+
     private List<Path> changes() throws InterruptedException {
-        var files = new ProjectFiles(project, this::step);
-        var before = files.scan();
-        return ProjectFiles.difference(before, files.awaitChange(before));
+        files.watch(Set.of(project.resolve("src"), project.resolve("pom.xml")), Instant.MAX);
+        return awaitChange();
+    }
+
+    private List<Path> awaitChange() throws InterruptedException {
+        return files.awaitChange().stream().map(project::relativize).toList();
     }
 
     private void step(long millis) {
