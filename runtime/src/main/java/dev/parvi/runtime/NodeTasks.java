@@ -136,7 +136,7 @@ final class NodeTasks {
             BackgroundTask.Work check = () -> {
                 try {
                     var waiting = WaitingProcesses.replay(store, lists, process);
-                    waiting.holds().forEach(log::warn);
+                    waiting.holds().forEach(line -> log.warn(Consumers.NEVER_SUPPRESSED, line));
                     waiting.advice().forEach(log::info);
                 } catch (NotServing | Rejection unlisted) {
                     log.info(

@@ -96,8 +96,9 @@ final class ChangedDurationTest extends ErrandFixture {
     }
 
     @Test
-    void a_setting_may_change_after_a_release_has_added_a_later_wait() {
+    void a_setting_may_change_although_a_release_has_added_waits() {
         var id = change(process -> process.sleep(setting), process -> {
+            if (process.isAfter("first")) process.sleep(ofDays(2));
             process.sleep(setting);
             process.sleep(ofDays(1));
         });
@@ -119,10 +120,89 @@ final class ChangedDurationTest extends ErrandFixture {
 
     @Test
     void a_wait_that_is_added_while_the_first_moves_to_a_method_holds_the_process() {
-        assertHeld(change(process -> process.sleep(ofDays(5)), process -> {
-            process.sleep(ofDays(1));
-            pause(process, 5);
-        }));
+        class Before {
+            static Consumer<ProcessContext> function() {
+                return process -> process.sleep(ofDays(5));
+            }
+        }
+        class After {
+            static Consumer<ProcessContext> function() {
+                return process -> {
+                    process.sleep(ofDays(1));
+                    grace(process);
+                };
+            }
+
+            static void grace(ProcessContext process) {
+                process.sleep(ofDays(5));
+            }
+        }
+        assertHeld(change(Before.function(), After.function()));
+    }
+
+    @Test
+    void a_wait_of_another_class_holds_the_process() {
+        class Warning implements Consumer<ProcessContext> {
+            @Override
+            public void accept(ProcessContext process) {
+                process.sleep(ofDays(1));
+            }
+        }
+        class Purge implements Consumer<ProcessContext> {
+            @Override
+            public void accept(ProcessContext process) {
+                process.sleep(ofDays(5));
+            }
+        }
+        assertHeld(change(new Purge(), new Warning()));
+    }
+
+    @Test
+    void a_loop_over_items_may_change_the_time_that_they_share() {
+        entities.stepTakes("long", ofDays(6));
+        Consumer<ProcessContext> function = process -> {
+            for (var item : List.of("a", "b")) race(process, item, setting);
+        };
+        var id = change(function, function);
+
+        setting = ofDays(2);
+
+        assertEndsAfter(5 + 2, id);
+    }
+
+    private static void race(ProcessContext process, String item, Duration time) {
+        var task = process.startStep("long", item, Retry.forever().within(ofDays(7)), key -> {});
+        process.first(task, process.until(process.now().plus(time)));
+    }
+
+    @Test
+    void a_growing_pause_may_get_another_base() {
+        Consumer<ProcessContext> function = process -> {
+            var pause = setting;
+            for (var pass = 0; pass < 2; pass++, pause = pause.multipliedBy(2)) process.sleep(pause);
+        };
+        setting = ofDays(2);
+        var id = change(function, function);
+
+        setting = ofDays(1);
+
+        assertEndsAfter(2 + 2, id);
+    }
+
+    @Test
+    void an_element_that_is_added_to_a_list_of_durations_holds_the_process() {
+        var days = new ArrayList<>(List.of(5));
+        Consumer<ProcessContext> function = process -> {
+            for (int each : days) {
+                pause(process, each);
+                process.step("remind", each, key -> log.add("too late"));
+            }
+        };
+        var id = change(function, function);
+
+        days.addFirst(1);
+
+        assertHeld(id);
     }
 
     @Test

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Empty;
 import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.StepSpec;
 import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.testkit.errands.ErrandClient;
 import dev.parvi.testkit.errands.JarClient;
 import java.io.IOException;
 import java.util.List;
@@ -87,6 +89,42 @@ final class StepSpecTest extends ErrandFixture {
 
         assertThat(log).containsExactly("358409998", "0");
         assertThat(statusOf("e")).isEqualTo(Status.COMPLETED);
+    }
+
+    @Test
+    void the_failure_of_a_step_that_has_read_erasable_data_is_recorded_without_its_text() {
+        release(process -> {
+            try {
+                process.step("sms", key -> {
+                    throw new StepFailed("invalid number "
+                            + ErrandClient.blocking(process).get("e").getStatusValue() + "555");
+                });
+            } catch (StepFailed failed) {
+                log.add(failed.getMessage());
+            }
+        });
+
+        start("e");
+
+        assertThat(log)
+                .isNotEmpty()
+                .allSatisfy(text -> assertThat(text).contains("StepFailed").doesNotContain("555"));
+    }
+
+    @Test
+    void the_rejection_of_a_query_ends_its_step_but_is_no_refusal() {
+        for (var retry : List.of(Retry.forever(), PATIENT)) {
+            var id = "e" + log.size();
+            release(process -> process.step(
+                    StepSpec.of("charge", key -> ErrandClient.blocking(process).get("missing"))
+                            .retry(retry)
+                            .undo(done -> log.add("refused: " + done.isRefused()))));
+
+            start(id);
+
+            assertThat(statusOf(id)).isEqualTo(Status.REJECTED);
+        }
+        assertThat(log).containsExactly("refused: false", "refused: false");
     }
 
     @Test

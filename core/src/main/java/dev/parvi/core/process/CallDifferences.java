@@ -52,7 +52,9 @@ final class CallDifferences {
         var call = recorded.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations());
         if (asked.getCompensations() < recorded.getCompensations())
             call.setPromised(Math.max(recorded.getPromised(), recorded.getCompensations()));
-        if (recorded.hasSite()) call.setSite(asked.getSite().toBuilder().addAllFrames(WaitSites.current()));
+        if (recorded.hasSite())
+            call.setSite(
+                    asked.getSite().toBuilder().addAllFrames(WaitSites.current().frames()));
         if (!changesChild(recorded, asked)) return call;
         return asked.hasTask() ? call.setTask(asked.getTask()).setAwaitsEnd(true) : call.clearTask();
     }

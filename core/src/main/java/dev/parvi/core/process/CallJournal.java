@@ -60,7 +60,7 @@ final class CallJournal {
     private static final int FOR_COMPENSATIONS = 3;
 
     private static final String MAY_BE_OTHER_WAIT =
-            ", which may be another wait; if only its time has changed, --force keeps the recorded deadline";
+            ", so a release may have added, removed or moved a wait; if only its time has changed, --force keeps the recorded deadline";
 
     private final TurnRunner.Start start;
     private final ProcessState state;
@@ -537,8 +537,7 @@ final class CallJournal {
 
     /** Records where the code begins a wait with a time. */
     void locate(ProcessCall.Builder wait) {
-        if (!guard.uncatchable(() -> changedWaits.locate(wait)) && !start.isForced())
-            throw guard.differ("it has added a wait before the recorded wait for " + Calls.describe(wait.build()));
+        wait.getSiteBuilder().addAllFrames(guard.uncatchable(WaitSites::current).frames());
     }
 
     Stop await(ProcessWait.Builder wait) {

@@ -5,19 +5,16 @@ import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCallOrBuilder;
 import dev.parvi.protobuf.ProcessWait;
-import dev.parvi.protobuf.WaitSite;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
- * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline. Not thread-safe.
+ * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline.
  *
  * <p>The journal shows nothing of the code after its last call, so it cannot show that the code has put another wait in a place. The {@linkplain WaitSites site}
- * of the wait does.
+ * of the wait does, unless its time comes from a list, to which a release may have added an element.
  *
  * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before that call.
  * Otherwise only the names of signals and tasks remain: such a wait counts as the same unless more of its kind follow it in the code than in the journal. A sleep has no name,
@@ -32,16 +29,6 @@ final class ChangedWaits {
     private final List<ProcessCall> calls;
     private final boolean mayBeReordered;
 
-    /** The times that the last waits have lost. The passes of a loop share a site, so only these show that a pass was added before them. */
-    private final Set<Replaced> replaced = new HashSet<>();
-
-    private record Replaced(List<WaitSite.Frame> site, ByteString time) {
-        /** The sites show a move within one method, but not into a method that it calls. */
-        boolean mayHaveMovedTo(List<WaitSite.Frame> other, ByteString otherTime) {
-            return time.equals(otherTime) && (site.equals(other) || site.size() != other.size());
-        }
-    }
-
     /** @param mayBeReordered whether an operator has accepted calls in another order */
     ChangedWaits(List<ProcessCall> calls, boolean mayBeReordered) {
         this.calls = calls;
@@ -51,30 +38,16 @@ final class ChangedWaits {
     /** Returns whether the code asks for the recorded wait, although its digest differs. */
     boolean isSame(ProcessCall recorded, ProcessCall.Builder asked) {
         if (!differsOnlyInTime(recorded, asked)) return false;
-        var isLast = mayBeReordered || isAmongLast(recorded.getPlace(), recorded);
+        var isLast = mayBeReordered || isAmongLast(recorded);
         var site = WaitSites.current();
-        if (hasReplacedTime(site, asked)) return false;
-        if (isLast) replaced.add(new Replaced(site, recorded.getDigest()));
+        if (isLast && site.isListed()) return false;
         if (recorded.getSite().getFramesCount() > 0)
-            return WaitSites.areSame(recorded.getSite().getFramesList(), site);
-        return !isLast
-                || recorded.getKind() != ProcessCall.Kind.SLEEP
-                        && WaitSites.countLater(site)
-                                <= calls.stream()
-                                        .skip(recorded.getPlace() + 1L)
-                                        .filter(call -> isAlike(call, recorded))
-                                        .count();
-    }
-
-    /** Gives a new wait its site. Returns false if it has the time of a recorded wait, whose deadline an added pass has just taken. */
-    boolean locate(ProcessCall.Builder wait) {
-        var site = WaitSites.current();
-        wait.getSiteBuilder().addAllFrames(site);
-        return !hasReplacedTime(site, wait) || !isAmongLast(calls.size() - 1, wait);
-    }
-
-    private boolean hasReplacedTime(List<WaitSite.Frame> site, ProcessCallOrBuilder wait) {
-        return replaced.stream().anyMatch(each -> each.mayHaveMovedTo(site, wait.getDigest()));
+            return WaitSites.areSame(recorded.getSite().getFramesList(), site.frames());
+        var later = calls.stream()
+                .skip(recorded.getPlace() + 1L)
+                .filter(call -> isAlike(call, recorded))
+                .count();
+        return !isLast || recorded.getKind() != ProcessCall.Kind.SLEEP && WaitSites.countLater(site.frames()) <= later;
     }
 
     /** Code without a time does not expect a timeout, and code with several asks which one has come. */
@@ -90,9 +63,9 @@ final class ChangedWaits {
                                 && !asked.getDigest().equals(NO_TIME));
     }
 
-    /** Returns whether the journal has only waits like this one from the place on. A replay may leave out markers and optional calls. */
-    private boolean isAmongLast(int place, ProcessCallOrBuilder wait) {
-        for (var call : calls.subList(place, calls.size()))
+    /** Returns whether the journal has only waits like this one from its place on. A replay may leave out markers and optional calls. */
+    private boolean isAmongLast(ProcessCall wait) {
+        for (var call : calls.subList(wait.getPlace(), calls.size()))
             if (!isAlike(call, wait)
                     && call.getKind() != ProcessCall.Kind.MARKER
                     && !RunEffects.isOwnMarker(call)
@@ -100,7 +73,7 @@ final class ChangedWaits {
         return true;
     }
 
-    private static boolean isAlike(ProcessCall call, ProcessCallOrBuilder wait) {
+    private static boolean isAlike(ProcessCall call, ProcessCall wait) {
         return call.getKind() == wait.getKind()
                 && call.getName().equals(wait.getName())
                 && call.getCompensates() == wait.getCompensates();

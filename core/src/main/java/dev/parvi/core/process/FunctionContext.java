@@ -124,11 +124,13 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     /** The reply is not recorded. The step waits here, because the host decides when its thread runs. */
     private CompletableFuture<CommandOutcome> askInStep(EntityCommand query) {
         var host = scope.start().host();
+        if (ProcessCommands.canErase(query)) progress().onReadErasable();
         var fault = EntityIds.faultOf(query.id(), host.idBytesMax());
-        return CompletableFuture.completedFuture(
-                fault.isEmpty()
-                        ? host.await(CommandRetries.ask(host, query.withKey("", false)))
-                        : Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
+        var outcome = fault.isEmpty()
+                ? host.await(CommandRetries.ask(host, query.withKey("", false)))
+                : Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault);
+        if (outcome instanceof Rejection) progress().onRejectedQuery();
+        return CompletableFuture.completedFuture(outcome);
     }
 
     @Override

@@ -353,12 +353,16 @@ final class ProcessCommands {
                     .setKind(Kind.PROCESS)
                     .setName(command.entity())
                     .build());
-        var canErase = command.type().retention().isDeclared()
-                || command.type().deletion().isPresent();
+
         asked.call = journal.close(call.setErasable(
-                canErase && (call.hasRejection() || !call.getValue().isEmpty())));
+                canErase(command) && (call.hasRejection() || !call.getValue().isEmpty())));
         if (Calls.hasOutcome(result) && !asked.isTask)
             asked.call = journal.add(Calls.endedBy(journal.call(Kind.PROCESS, command.entity()), result));
+    }
+
+    static boolean canErase(EntityCommand command) {
+        return command.type().retention().isDeclared()
+                || command.type().deletion().isPresent();
     }
 
     /** Lets the entity keep the result of a child until the function waits for it. */

@@ -12,6 +12,7 @@ import dev.parvi.protobuf.ProcessIntervention;
 import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.UnsettledEffect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * What the current run of a process has done, for operators. The lines follow from the state. Their exact times and the failures of steps come from
@@ -32,6 +34,9 @@ public final class ProcessTimeline {
 
     private final ProcessState state;
     private final Map<Identity, Course> courses = new HashMap<>();
+    private final List<ProcessCall> signals = new ArrayList<>();
+
+    private ProcessCall lastTaken = ProcessCall.getDefaultInstance();
 
     /** A wait for steps leaves no call, so the next call takes its place. */
     private record Identity(int place, ProcessCall.Kind kind, String name) {
@@ -86,6 +91,15 @@ public final class ProcessTimeline {
 
     private void add(ProcessEvent event, Timestamp time) {
         if (event.getContinued().hasRun()) courses.clear();
+        if (event.getSignalled().getKind() == ProcessCall.Kind.SIGNAL) signals.add(event.getSignalled());
+        var taken = event.getContinued().getCall();
+        if (RunEffects.isSignal(taken)) {
+            signals.stream()
+                    .filter(kept -> kept.getName().equals(Calls.signalOf(taken)))
+                    .findFirst()
+                    .ifPresent(signals::remove);
+            lastTaken = taken;
+        }
         var calls = new ArrayList<>(event.getRecorded().getCallsList());
         calls.addAll(event.getEnded().getCallsList());
         if (event.hasAttempted()) calls.add(event.getAttempted());
@@ -103,6 +117,19 @@ public final class ProcessTimeline {
 
     private Course courseOf(ProcessCall call) {
         return courses.computeIfAbsent(new Identity(call.getPlace(), call), first -> new Course());
+    }
+
+    /** Returns the signal of a report with its request, unless its event is gone. Each signal is returned once. */
+    public Optional<ProcessCall> takeSignalOf(UnsettledEffect effect) {
+        var signal = Stream.concat(signals.stream(), Stream.of(lastTaken))
+                .filter(each -> {
+                    var own = Unsettled.ofSignal(each);
+                    return own.getWhat().equals(effect.getWhat())
+                            && own.getReceivedAt().equals(effect.getReceivedAt());
+                })
+                .findFirst();
+        signal.ifPresent(signals::remove);
+        return signal;
     }
 
     /** Returns the wait in which the process is, unless the lines of its steps show it. */

@@ -82,12 +82,24 @@ final class StepCode {
             MemoryErrors.note(failure);
             var cause = Failures.cause(failure);
             thrown = cause;
+            // A rejection that the code only passes on does not say that the attempt has had no effect, or that another
+            // would succeed.
+            if (cause instanceof Rejection ofQuery && progress.hasRejectedQuery())
+                return failed("a query was rejected with " + ofQuery.code(), true).toBuilder()
+                        .setRepeated(true)
+                        .build();
             if (engine.hasJournal()
                     && cause instanceof Rejection rejection
                     && rejection.code().isForAuthors())
                 return Calls.rejected(ProcessCall.newBuilder(), rejection)
                         .setRejects(true)
                         .build();
+            // Providers quote their input in errors, and the journal would keep that after an erasure.
+            if (progress.hasReadErasable())
+                return failed(
+                        cause.getClass().getName()
+                                + ", whose text is only in the log, because the step has read erasable data",
+                        cause instanceof StepFailed);
             return cause instanceof StepFailed
                     ? failed(String.valueOf(cause.getMessage()), true)
                     : failed(cause.toString(), false);
@@ -160,7 +172,7 @@ final class StepCode {
                 .skip(1)
                 .limit(20)
                 .toList();
-        if (causes.isEmpty()) return reason;
+        if (causes.isEmpty() || progress.hasReadErasable()) return reason;
         var root = failed(causes.get(causes.size() - 1).toString(), false)
                 .getRejection()
                 .getMessage();

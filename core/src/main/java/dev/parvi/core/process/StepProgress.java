@@ -9,7 +9,7 @@ import dev.parvi.protobuf.ProcessReport;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the progress of one attempt, at most once a second. Thread-safe. */
+/** What the code of one attempt reports. Stores its progress at most once a second. Thread-safe. */
 final class StepProgress {
     private static final int LENGTH_MAX = 1_000;
     private static final Duration STORED_EVERY = Duration.ofSeconds(1);
@@ -20,12 +20,31 @@ final class StepProgress {
     private String stored;
     private boolean isStoring;
     private boolean hasEnded;
+    private boolean hasReadErasable;
+    private boolean hasRejectedQuery;
 
     StepProgress(TurnRunner.Start start, ProcessCall step) {
         this.start = start;
         this.step = step;
         this.last = step.getProgress();
         this.stored = last;
+    }
+
+    synchronized void onRejectedQuery() {
+        hasRejectedQuery = true;
+    }
+
+    synchronized boolean hasRejectedQuery() {
+        return hasRejectedQuery;
+    }
+
+    synchronized void onReadErasable() {
+        hasReadErasable = true;
+    }
+
+    /** Returns whether the attempt has queried an entity whose data can be erased. */
+    synchronized boolean hasReadErasable() {
+        return hasReadErasable;
     }
 
     synchronized String last() {

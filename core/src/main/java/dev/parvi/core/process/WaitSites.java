@@ -3,65 +3,58 @@ package dev.parvi.core.process;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.WaitSite;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.CodeModel;
-import java.lang.classfile.Opcode;
-import java.lang.classfile.instruction.BranchInstruction;
-import java.lang.classfile.instruction.ConstantInstruction;
-import java.lang.classfile.instruction.FieldInstruction;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.LineNumber;
-import java.lang.classfile.instruction.LoadInstruction;
-import java.lang.classfile.instruction.StackInstruction;
-import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * Finds the <i>site</i> of the wait that the current thread begins. For each method between the function and the wait, the site says which of its calls of
  * the next method is under way. So it survives most edits, but not one that adds, removes or swaps such calls. Thread-safe.
  *
- * <p>A call is found by its line, because an agent may have moved the instructions of the loaded class.
+ * <p>Sites are stored. A change of their hashes would hold the waiting processes whose durations change afterwards.
  */
 final class WaitSites {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-    /** The calls in each method of a class, by its name and descriptor. */
-    private static final ClassValue<Map<String, List<Invocation>>> INVOCATIONS = new ClassValue<>() {
-        @Override
-        protected Map<String, List<Invocation>> computeValue(Class<?> type) {
-            return read(type);
-        }
-    };
-
-    /**
-     * @param callee the name of the method, with the signals among its arguments
-     * @param arguments the constants, fields and calls of its statement, and of the statements that have set its variables
-     */
-    private record Invocation(int line, String name, String callee, String arguments) {}
+    /** @param isListed whether the time of the wait comes from an element of a list, so that the passes of a loop are different waits */
+    record Site(List<WaitSite.Frame> frames, boolean isListed) {}
 
     private WaitSites() {}
 
-    static List<WaitSite.Frame> current() {
+    static Site current() {
         var stack = STACK.walk(all -> all.takeWhile(frame -> frame.getDeclaringClass() != TurnRunner.class)
                 .toList());
         var frames = new ArrayList<WaitSite.Frame>();
+        // The time is the last argument of each kind of wait.
+        var parameters = Set.of(0);
+        var isListed = false;
         for (var n = 1; n < stack.size(); n++) {
             var caller = stack.get(n);
-            if (!isOfAuthor(caller)) continue;
-            frameOf(caller, stack.get(n - 1).getMethodName()).ifPresent(frames::add);
-            if (DurableProcess.class.isAssignableFrom(caller.getDeclaringClass())
-                    && caller.getMethodName().equals("run")) break;
+            // The JDK passes the elements of a list to the author's code.
+            isListed |= !frames.isEmpty()
+                    && parameters.contains(0)
+                    && caller.getDeclaringClass().getClassLoader() == null;
+            var calls = isOfAuthor(caller) ? ClassCalls.of(caller.getDeclaringClass()) : null;
+            var call = calls == null ? null : calls.at(caller, stack.get(n - 1).getMethodName());
+            if (calls == null || call == null) {
+                if (!frames.isEmpty()) parameters = Set.of();
+                continue;
+            }
+            frames.add(frameOf(caller, calls, call));
+            var time = Expression.of(
+                    "",
+                    parameters.stream()
+                            .filter(each -> each < call.arguments().size())
+                            .map(call.arguments()::get)
+                            .toList());
+            isListed |= time.isElement();
+            parameters = time.parameters();
+            if (isProcess(caller) && caller.getMethodName().equals("run")) break;
         }
-        return frames;
+        return new Site(frames, isListed);
     }
 
     /** Parvi's own methods, the generated ones and the JDK's change with their releases. */
@@ -73,76 +66,23 @@ final class WaitSites {
                 && !(type.getSuperclass() == DurableProcess.class && Modifier.isAbstract(type.getModifiers()));
     }
 
-    private static Optional<WaitSite.Frame> frameOf(StackWalker.StackFrame caller, String name) {
-        var all = INVOCATIONS
-                .get(caller.getDeclaringClass())
-                .getOrDefault(caller.getMethodName() + caller.getDescriptor(), List.of());
-        return all.stream()
-                .filter(each -> each.line == caller.getLineNumber() && each.name.equals(name))
-                .findFirst()
-                .map(current -> {
-                    var alike = all.stream()
-                            .filter(each -> each.callee.equals(current.callee))
-                            .toList();
-                    return WaitSite.Frame.newBuilder()
-                            .setCallee(current.callee.hashCode())
-                            .setOrdinal(alike.indexOf(current))
-                            .addAllArguments(alike.stream()
-                                    .map(each -> each.arguments.hashCode())
-                                    .toList())
-                            .build();
-                });
+    private static boolean isProcess(StackWalker.StackFrame frame) {
+        return DurableProcess.class.isAssignableFrom(frame.getDeclaringClass());
     }
 
-    /** A class that was generated at run time has no file, and no waits of its own. */
-    private static Map<String, List<Invocation>> read(Class<?> type) {
-        var methods = new HashMap<String, List<Invocation>>();
-        try (var file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            if (file == null) return methods;
-            for (var method : ClassFile.of().parse(file.readAllBytes()).methods())
-                method.code()
-                        .ifPresent(code -> methods.put(
-                                method.methodName().stringValue()
-                                        + method.methodType().stringValue(),
-                                invocationsIn(code)));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
-        return methods;
-    }
-
-    private static List<Invocation> invocationsIn(CodeModel code) {
-        var invocations = new ArrayList<Invocation>();
-        var statement = new ArrayList<String>();
-        var variables = new HashMap<Integer, String>();
-        var line = -1;
-        for (var element : code)
-            switch (element) {
-                case LineNumber number -> line = number.line();
-                case ConstantInstruction constant ->
-                    statement.add(constant.constantValue().toString());
-                case FieldInstruction field -> statement.add(field.name().stringValue());
-                case LoadInstruction load -> statement.add(variables.getOrDefault(load.slot(), "#" + load.slot()));
-                case InvokeInstruction call -> {
-                    var name = call.name().stringValue();
-                    var signals = statement.stream()
-                            .filter(word -> name.equals("first") && word.startsWith("ON_"))
-                            .sorted()
-                            .toList();
-                    invocations.add(new Invocation(line, name, name + signals, statement.toString()));
-                    if (call.type().stringValue().endsWith(")V")) statement.clear();
-                    else statement.add(name);
-                }
-                case StoreInstruction store -> {
-                    variables.put(
-                            store.slot(), Integer.toString(statement.toString().hashCode()));
-                    statement.clear();
-                }
-                case BranchInstruction _ -> statement.clear();
-                case StackInstruction stack when stack.opcode() == Opcode.POP -> statement.clear();
-                default -> {}
-            }
-        return invocations;
+    private static WaitSite.Frame frameOf(StackWalker.StackFrame caller, ClassCalls calls, ClassCalls.Invocation call) {
+        var alike = calls.alikeIn(caller, call);
+        var owner = isProcess(caller) || caller.getMethodName().contains("lambda$")
+                ? ""
+                : caller.getDeclaringClass().getSimpleName();
+        return WaitSite.Frame.newBuilder()
+                .setCallee((owner + " " + call.callee()).hashCode())
+                .setOrdinal(alike.indexOf(call))
+                .addAllArguments(alike.stream()
+                        .map(each -> Expression.hashOf(each.arguments()))
+                        .toList())
+                .setCallsInClass(calls.countAlike(call))
+                .build();
     }
 
     /** Returns whether both are the same wait, perhaps with other arguments. */
@@ -152,14 +92,17 @@ final class WaitSites {
     }
 
     private static boolean areSame(WaitSite.Frame recorded, WaitSite.Frame now) {
-        if (recorded.getCallee() != now.getCallee() || recorded.getOrdinal() != now.getOrdinal()) return false;
-        if (recorded.getArgumentsCount() == now.getArgumentsCount())
-            return !hasMoved(recorded, now) && !hasMoved(now, recorded);
-        // A release has added or removed a later call, and a setting has changed the time of this one.
+        if (recorded.getCallee() != now.getCallee()) return false;
+        // Arguments that no other call has identify the wait, as after a change of a setting.
         var own = recorded.getArguments(recorded.getOrdinal());
-        return now.getArguments(now.getOrdinal()) == own
+        if (now.getArguments(now.getOrdinal()) == own
                 && Collections.frequency(recorded.getArgumentsList(), own) == 1
-                && Collections.frequency(now.getArgumentsList(), own) == 1;
+                && Collections.frequency(now.getArgumentsList(), own) == 1) return true;
+        return recorded.getOrdinal() == now.getOrdinal()
+                && recorded.getCallsInClass() == now.getCallsInClass()
+                && recorded.getArgumentsCount() == now.getArgumentsCount()
+                && !hasMoved(recorded, now)
+                && !hasMoved(now, recorded);
     }
 
     /** Returns whether the arguments of the wait in one code have gone to another call in the other code. */

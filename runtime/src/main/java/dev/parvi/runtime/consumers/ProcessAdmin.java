@@ -26,6 +26,7 @@ import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessView;
@@ -36,6 +37,7 @@ import dev.parvi.runtime.history.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -117,10 +119,22 @@ public final class ProcessAdmin {
             view.setRejection(result.getRejection().getCode() + ": "
                     + result.getRejection().getMessage());
         if (state.hasEndedAt()) view.setEndedAt(state.getEndedAt());
-        Unsettled.shown(state).forEach(effect -> view.addUnsettled(Unsettled.describe(effect)));
+
         var timeline = StateReplayer.join(ProcessTimeline.read(logs, name, state));
+        var signals = new ArrayList<ProcessLine>();
+        for (var effect : Unsettled.shown(state)) {
+            var signal = timeline.takeSignalOf(effect);
+            var content = signal.map(Calls::signalOf)
+                    .map(process(type).type()::method)
+                    .map(rpc -> jsonOf(rpc.request(), signal.orElseThrow().getValue()));
+            view.addUnsettled(Unsettled.describe(effect));
+            content.ifPresent(json -> signals.add(ProcessLine.newBuilder()
+                    .setTime(effect.getTime())
+                    .setText("the content of " + effect.getWhat() + ": " + json)
+                    .build()));
+        }
         timeline.currentWait().ifPresent(view::setWait);
-        return view.addAllLines(timeline.lines()).build();
+        return view.addAllLines(timeline.lines()).addAllLines(signals).build();
     }
 
     /** Reads a process from the store, without its owner. Throws as {@link StateReplayer#at} does. */

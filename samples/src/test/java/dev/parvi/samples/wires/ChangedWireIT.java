@@ -242,6 +242,22 @@ final class ChangedWireIT {
     }
 
     @Test
+    void an_operator_sees_the_signals_that_no_wait_has_taken() {
+        begin("ignoring", process -> process.sleep(Duration.ofDays(1)));
+        for (var n = 0; n < 2; n++)
+            WireHttpClient.of(parvi, "ignoring")
+                    .approve(Approval.getDefaultInstance())
+                    .send();
+        run(new ProcessesCommand(), "wire/ignoring", "--cancel");
+        assertThat(end("ignoring")).isEqualTo(ProcessInfo.Status.CANCELLED);
+
+        assertThat(run(new ProcessesCommand(), "wire/ignoring").lines())
+                .filteredOn(line -> line.endsWith("the content of the signal Approve: {}"))
+                .hasSize(2);
+        assertThat(run(new ProcessesCommand(), "--status", "unsettled")).contains("wire/ignoring");
+    }
+
+    @Test
     void a_force_lets_one_pass_of_a_repeated_step_run() throws IOException {
         var keys = ConcurrentHashMap.<String>newKeySet();
         begin("repeated", process -> {

@@ -104,8 +104,8 @@ final class Diagnosis {
             find(
                     "unsettled-effects",
                     "It has left " + (count == 1 ? "an unsettled effect" : count + " unsettled effects")
-                            + ", such as a charge without an answer.",
-                    "Look up its key in the other system, and take the effect back there if it should not stand. The timeline has the key: parvi processes "
+                            + ", such as a charge without an answer or a signal that it has not taken.",
+                    "Look up its key in the other system, and take the effect back there if it should not stand. For a signal, undo what its sender has done. The timeline has the key or the signal: parvi processes "
                             + name() + ".");
     }
 

@@ -48,6 +48,9 @@ final class Interpreter {
     private boolean isRejected;
     private long timeFactor = 1;
 
+    /** The time of the current statement. In real code, it is no element of a list. */
+    private long seconds;
+
     private Interpreter(ProcessContext process, Note request, Oracle oracle, boolean isRetyped) {
         this.isRetyped = isRetyped;
         this.process = process;
@@ -99,6 +102,7 @@ final class Interpreter {
     /** Each statement of real code has a line of its own, from which Parvi identifies its wait. */
     @SuppressWarnings("DuplicateBranches")
     private void runAtOwnSite(Statement statement, String label) {
+        seconds = statement.number() * timeFactor;
         switch (statement.number()) {
             case 1 -> run(statement, label);
             case 2 -> run(statement, label);
@@ -112,7 +116,7 @@ final class Interpreter {
     }
 
     private void run(Statement statement, String label) {
-        var time = Duration.ofSeconds(statement.number() * timeFactor);
+        var time = Duration.ofSeconds(seconds);
         switch (statement.kind()) {
             case COMMAND -> {
                 expect(label, name + " " + label, addAndWait(TILL, label).getText());

@@ -1,0 +1,50 @@
+package dev.parvi.core.process;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What {@link ClassCalls} finds out about a value in the code of a process.
+ *
+ * @param name its outermost constant, field or call
+ * @param hash covers all its constants, fields and calls, also those that have set its variables
+ * @param signals the constants of signals in it
+ * @param parameters the parameters of its method from which it follows, counted from the last one
+ * @param isElement whether it follows from an element of a collection or array
+ */
+record Expression(String name, int hash, Set<String> signals, Set<Integer> parameters, boolean isElement) {
+    static final Expression UNKNOWN = of("", List.of());
+
+    static Expression of(String name, List<Expression> operands) {
+        return new Expression(
+                name,
+                31 * name.hashCode() + hashOf(operands),
+                operands.stream().flatMap(each -> each.signals.stream()).collect(Collectors.toCollection(TreeSet::new)),
+                operands.stream().flatMap(each -> each.parameters.stream()).collect(Collectors.toSet()),
+                operands.stream().anyMatch(Expression::isElement));
+    }
+
+    static int hashOf(List<Expression> expressions) {
+        return expressions.stream().map(Expression::hash).toList().hashCode();
+    }
+
+    static Expression ofParameter(int fromLast) {
+        return new Expression("", fromLast, Set.of(), Set.of(fromLast), false);
+    }
+
+    static Expression ofStaticField(String name) {
+        return new Expression(name, name.hashCode(), name.startsWith("ON_") ? Set.of(name) : Set.of(), Set.of(), false);
+    }
+
+    Expression asElement() {
+        return new Expression(name, hash, signals, parameters, true);
+    }
+
+    /** Returns this array with another element. Among the arguments of {@code first}, only the times are followed to their sources. */
+    Expression withElement(Expression element) {
+        var all = of("", List.of(this, element));
+        return element.name.equals("until") ? all : new Expression("", all.hash, all.signals, parameters, isElement);
+    }
+}
