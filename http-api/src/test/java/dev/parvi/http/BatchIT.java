@@ -112,6 +112,21 @@ final class BatchIT {
     }
 
     @Test
+    void an_unordered_call_has_its_own_time_and_trace_and_holds_back_no_other() {
+        var trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+        var call = "{'rpc':'wallet/deposit','id':'free','request':{'amount':1},'unordered':true,";
+        try (var server = new TestHttpServer(ON + "parvi.http { attempt-timeout = 50s, request-timeout = 60s }")) {
+            server.entities.nextDeliveries(Delivery.HELD);
+
+            var outcomes =
+                    send(server, List.of(call + "'timeoutMillis':2000}", call + "'traceparent':'" + trace + "'}"));
+
+            assertThat(statuses(outcomes)).containsExactly(504, 200);
+            assertThat(server.entities.attempts().getLast().trace()).contains("4bf92f3577b34da6a3ce929d0e0e4736");
+        }
+    }
+
+    @Test
     void a_slow_entity_holds_back_no_other() throws Exception {
         try (var server = new TestHttpServer(ON + "parvi.http { attempt-timeout = 50s, request-timeout = 60s }")) {
             server.entities.nextDeliveries(Delivery.HELD);

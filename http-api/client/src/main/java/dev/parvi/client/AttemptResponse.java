@@ -2,6 +2,8 @@ package dev.parvi.client;
 
 import com.google.gson.JsonObject;
 import dev.parvi.protobuf.BatchOutcome;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
@@ -10,35 +12,50 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** The response to one attempt. */
-record AttemptResponse(int status, HttpHeaders headers, byte[] body) {
+/**
+ * The response to one attempt.
+ *
+ * @param headers returns the value of a header, or an empty string
+ * @param isOutcome whether it is a part of the response to a batch, and so has a binary reply whatever the call has asked for
+ */
+record AttemptResponse(int status, UnaryOperator<String> headers, byte[] body, boolean isOutcome) {
     private static final String PROBLEM = "application/problem+json";
     private static final Pattern REVISION = Pattern.compile("(?:W/)?\"(\\d{1,18})\"");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,9}");
+
+    AttemptResponse(int status, HttpHeaders headers, byte[] body) {
+        this(status, name -> headers.firstValue(name).orElse(""), body, false);
+    }
 
     static AttemptResponse of(HttpResponse<byte[]> response) {
         return new AttemptResponse(response.statusCode(), response.headers(), response.body());
     }
 
+    static AttemptResponse read(HttpResponse<InputStream> response) throws IOException {
+        return new AttemptResponse(
+                response.statusCode(), response.headers(), response.body().readAllBytes());
+    }
+
     /** Returns the response that one call of this batch would have got alone. */
     AttemptResponse of(BatchOutcome outcome) {
-        var own = new HashMap<String, List<String>>();
-        own.put(ServiceIdentity.HEADER, List.of(service()));
-        own.put("Content-Type", List.of(outcome.hasProblem() ? PROBLEM : ParviClient.PROTOBUF));
-        own.put("Idempotency-Key", List.of(outcome.getKey()));
-        own.put("Idempotency-Replayed", List.of(String.valueOf(outcome.getReplayed())));
-        own.put("Possibly-Outdated", List.of(String.valueOf(outcome.getPossiblyOutdated())));
-        own.put("Process-Ended", List.of(String.valueOf(outcome.getProcessEnded())));
-        own.put("Retry-After", List.of(String.valueOf(outcome.getRetryAfter())));
-        if (outcome.hasRevision()) own.put("ETag", List.of("\"" + outcome.getRevision() + "\""));
-        if (outcome.getStatus() == HttpURLConnection.HTTP_ACCEPTED) own.put("Location", List.of(outcome.getRpc()));
+        UnaryOperator<String> own = name -> switch (name) {
+            case "Content-Type" -> outcome.hasProblem() ? PROBLEM : ParviClient.PROTOBUF;
+            case "Idempotency-Key" -> outcome.getKey();
+            case "Idempotency-Replayed" -> String.valueOf(outcome.getReplayed());
+            case "Possibly-Outdated" -> String.valueOf(outcome.getPossiblyOutdated());
+            case "Process-Ended" -> String.valueOf(outcome.getProcessEnded());
+            case "Retry-After" -> String.valueOf(outcome.getRetryAfter());
+            case "ETag" -> outcome.hasRevision() ? "\"" + outcome.getRevision() + "\"" : "";
+            case "Location" -> outcome.getStatus() == HttpURLConnection.HTTP_ACCEPTED ? outcome.getRpc() : "";
+            case Owners.HEADER -> outcome.getPlacement();
+            default -> header(name);
+        };
         var bytes = outcome.hasProblem() ? outcome.getProblemBytes() : outcome.getReply();
-        return new AttemptResponse(
-                outcome.getStatus(), HttpHeaders.of(own, (name, value) -> true), bytes.toByteArray());
+        return new AttemptResponse(outcome.getStatus(), own, bytes.toByteArray(), true);
     }
 
     boolean isSuccess() {
@@ -131,6 +148,6 @@ record AttemptResponse(int status, HttpHeaders headers, byte[] body) {
     }
 
     private String header(String name) {
-        return headers.firstValue(name).orElse("");
+        return headers.apply(name);
     }
 }

@@ -1,22 +1,11 @@
 package dev.parvi.client;
 
-import com.google.protobuf.CodedInputStream;
-import dev.parvi.protobuf.BatchCalls;
-import dev.parvi.protobuf.BatchOutcome;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Sends the open calls of a batch together until none is left. Each call judges its outcomes as if it had been sent alone. */
@@ -53,69 +42,21 @@ record BatchRounds(ParviClient parvi, List<RetryingCall<?>> calls) implements Ru
         var time = Backoff.attempt(
                 Collections.min(open.stream().map(RetryingCall::left).toList()));
         if (!time.isPositive()) return;
-        var request = request(open, node, time);
-        var unanswered = new HashMap<Integer, RetryingCall<?>>();
-        for (var call : open) {
-            call.onSending(node, time);
-            unanswered.put(unanswered.size(), call);
-        }
-        var ended = new CompletableFuture<Void>().completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS);
+        var calls = open.stream().map(call -> call.call().toBatchCall().build()).toList();
+        var request = new BatchRequest(parvi, node, parvi.token(), calls, time);
+        open.forEach(call -> call.onSending(node, time));
+        var unanswered = new LinkedHashSet<>(open);
         try {
-            var response = parvi.stream(request);
-            // The time limit of a request ends with the head of its response.
-            var _ = ended.thenRun(() -> close(response.body()));
-            read(response, unanswered);
-        } catch (IOException failure) {
-            unanswered
-                    .values()
-                    .forEach(call -> call.onEnd(
-                            null,
-                            ended.isDone() && failure.getClass() == IOException.class
-                                    ? new TimeoutException()
-                                    : failure));
-        } finally {
-            ended.complete(null);
-        }
-    }
-
-    private HttpRequest request(List<RetryingCall<?>> open, String node, Duration time) {
-        var body = BatchCalls.newBuilder();
-        open.forEach(call -> body.addCalls(call.call().toBatchCall()));
-        var request = HttpRequest.newBuilder(URI.create(node + "/_batch"))
-                .timeout(time)
-                .setHeader("Request-Timeout", Call.seconds(Backoff.atNode(time)))
-                .setHeader("Content-Type", ParviClient.PROTOBUF)
-                .setHeader("Accept", ParviClient.PROTOBUF)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body.build().toByteArray()));
-        parvi.addHeaders(request);
-        return request.build();
-    }
-
-    /** A problem of the whole batch is the response to each call. */
-    private static void read(HttpResponse<InputStream> response, Map<Integer, RetryingCall<?>> unanswered)
-            throws IOException {
-        var head = new AttemptResponse(response.statusCode(), response.headers(), new byte[0]);
-        if (!head.isSuccess()) {
-            var refusal = new AttemptResponse(
-                    head.status(), head.headers(), response.body().readAllBytes());
-            unanswered.values().forEach(call -> call.onEnd(refusal, null));
-            return;
-        }
-        if (!head.is(ParviClient.PROTOBUF)) throw new IOException("the response is not from a node of Parvi");
-        var input = CodedInputStream.newInstance(response.body());
-        while (input.readTag() != 0) {
-            var outcome = BatchOutcome.parseFrom(input.readBytes());
-            var call = unanswered.remove(outcome.getIndex());
-            if (call != null) call.onEnd(head.of(outcome), null);
-        }
-        if (!unanswered.isEmpty()) throw new IOException("the response has ended without this outcome");
-    }
-
-    private static void close(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException _) {
-            // The connection is given up anyway.
+            var whole = request.send((outcome, index) -> {
+                unanswered.remove(open.get(index));
+                open.get(index).onEnd(outcome, null);
+            });
+            if (whole.isEmpty()) return;
+            if (whole.get().isSuccess()) throw BatchRequest.foreign();
+            // A problem of the whole batch is the response to each call.
+            unanswered.forEach(call -> call.onEnd(whole.get(), null));
+        } catch (IOException | TimeoutException failure) {
+            unanswered.forEach(call -> call.onEnd(null, failure));
         }
     }
 }

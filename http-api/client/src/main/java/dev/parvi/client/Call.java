@@ -3,11 +3,11 @@ package dev.parvi.client;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.parvi.protobuf.BatchCall;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +50,13 @@ record Call<R>(
 
     private static final int KEY_LENGTH_MAX = 256;
 
+    /** A larger request gains little from a batch, and would delay the others. */
+    static final int COMBINED_BYTES_MAX = 16 << 10;
+
+    /** This agent adds the trace of the sending thread to each request, so a batch would lose the traces of its calls. */
+    private static final boolean IS_TRACED_BY_AGENT =
+            ClassLoader.getSystemResource("io/opentelemetry/javaagent/OpenTelemetryAgent.class") != null;
+
     Call(
             ParviClient parvi,
             Owners.@Nullable Receiver receiver,
@@ -83,15 +90,28 @@ record Call<R>(
         return rpc;
     }
 
-    BatchCall toBatchCall() {
+    /** Returns whether the call may share a request with the calls of others. A batch does not wait for a process or a condition. */
+    boolean isCombinable() {
+        return rpc != null
+                && condition == null
+                && (onlyStarts || !rpc.name.endsWith("/run"))
+                && combinedBytes() <= COMBINED_BYTES_MAX
+                && !IS_TRACED_BY_AGENT;
+    }
+
+    int combinedBytes() {
+        return requireRpc().request.getSerializedSize() + path.length() + key.length();
+    }
+
+    BatchCall.Builder toBatchCall() {
         var named = requireRpc();
         var call = BatchCall.newBuilder()
                 .setRpc(named.name)
                 .setId(named.id)
                 .setRequest(named.request.toByteString())
                 .setKey(key);
-        if (revision == ANY_REVISION) return call.build();
-        return (isQuery() ? call.setMinRevision(revision) : call.setIfRevision(revision)).build();
+        if (revision == ANY_REVISION) return call;
+        return isQuery() ? call.setMinRevision(revision) : call.setIfRevision(revision);
     }
 
     Call<R> until(Predicate<R> other) {
@@ -205,12 +225,14 @@ record Call<R>(
     }
 
     Reply<R> send() {
-        var reply = new RetryingCall<>(this, RetryingCall.Mode.BLOCKING, parvi.executor()).start();
+        var call = new RetryingCall<>(this, RetryingCall.Mode.BLOCKING, Runnable::run);
+        var reply = call.start();
         try {
+            call.attemptUntilEnd();
             return reply.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof ParviException failure) {
-                // Replaces the stack trace of the background thread with that of the caller.
+                // The thread that has closed the client may have created it.
                 failure.setStackTrace(new Throwable().getStackTrace());
                 throw failure;
             }
@@ -232,7 +254,7 @@ record Call<R>(
      *
      * @param unchanged the revision of a reply that has not met the condition, or {@link #ANY_REVISION}
      */
-    HttpRequest request(String node, Duration attempt, long unchanged) {
+    HttpRequest.Builder request(String node, String token, Duration attempt, long unchanged) {
         var request = HttpRequest.newBuilder(URI.create(node + path))
                 .setHeader("Request-Timeout", seconds(Backoff.atNode(attempt)));
         if (!mediaType.isEmpty()) request.setHeader("Accept", mediaType);
@@ -249,12 +271,12 @@ record Call<R>(
         if (receiver != null && parvi.nodes().all().size() > 1) request.setHeader(Owners.HEADER, "?1");
         // The id may equal a fixed segment of another path, which leads to another entity.
         if (receiver != null && !receiver.anyPath().isEmpty()) request.setHeader("Parvi-Path", receiver.anyPath());
-        parvi.addHeaders(request);
-        return request.build();
+        parvi.addHeaders(request, token);
+        return request;
     }
 
     static String seconds(Duration time) {
-        return String.format(Locale.ROOT, "%.3f", Math.max(1, time.toMillis()) / 1000.0);
+        return BigDecimal.valueOf(Math.max(1, time.toMillis()), 3).toPlainString();
     }
 
     @Override

@@ -124,7 +124,7 @@ final class EventSubscription<E> implements Flow.Subscription {
         // problem.
         var request = HttpRequest.newBuilder(URI.create(nodes.select() + position.path()))
                 .setHeader("Accept", "text/event-stream, application/problem+json");
-        parvi.addHeaders(request);
+        parvi.addHeaders(request, parvi.token());
         position.addTo(request);
         var source = new SseParser(frame -> ready.add(position.read(frame)));
         parser = source;

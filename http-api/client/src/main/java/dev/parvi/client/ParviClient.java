@@ -27,11 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,6 +59,7 @@ public final class ParviClient implements AutoCloseable {
     private final HttpClient http;
     private final Set<Runnable> open = ConcurrentHashMap.newKeySet();
     private final UnsettledKeys unsettled = new UnsettledKeys();
+    private final Combiner combiner = new Combiner(this);
     private volatile boolean isClosed;
 
     /** @param resolver null if the options list all nodes */
@@ -286,18 +286,28 @@ public final class ParviClient implements AutoCloseable {
     public void close() {
         isClosed = true;
         open.forEach(Runnable::run);
+        // Ends the requests that block the threads of callers.
+        http.shutdownNow();
     }
 
     ClientOptions options() {
         return options;
     }
 
+    /** Runs code of the application, which may depend on the thread. */
+    String token() {
+        return token.get();
+    }
+
+    Combiner combiner() {
+        return combiner;
+    }
+
     /** Adds the headers that all requests of this client have. */
-    void addHeaders(HttpRequest.Builder request) {
+    void addHeaders(HttpRequest.Builder request, String token) {
         options.headers().forEach(request::setHeader);
         nodes.nameService(request);
-        var current = token.get();
-        if (!current.isEmpty()) request.setHeader("Authorization", "Bearer " + current);
+        if (!token.isEmpty()) request.setHeader("Authorization", "Bearer " + token);
     }
 
     UnsettledKeys unsettled() {
@@ -366,36 +376,51 @@ public final class ParviClient implements AutoCloseable {
         return open(request, BodyHandlers.ofByteArray());
     }
 
-    /**
-     * Like {@link #exchange}, for a caller that waits. {@link HttpClient#sendAsync} completes in the common pool, which has only one thread with two cores or fewer.
-     * A pooled thread then sends the request, and an interrupt cancels it.
-     */
-    CompletableFuture<AttemptResponse> exchangeForWaiting(HttpRequest request) {
-        if (ForkJoinPool.getCommonPoolParallelism() > 1) return exchange(request);
-        var answer = new CompletableFuture<AttemptResponse>();
-        var sending = new FutureTask<@Nullable Void>(
-                () -> {
-                    try {
-                        answer.complete(AttemptResponse.of(http.send(request, BodyHandlers.ofByteArray())));
-                    } catch (IOException | InterruptedException | RuntimeException failure) {
-                        answer.completeExceptionally(failure);
-                    }
-                },
-                null);
-        answer.whenComplete((received, failure) -> {
-            if (failure != null) sending.cancel(true);
-        });
-        executor().execute(sending);
-        return answer;
+    /** Like {@link #exchange(HttpRequest)}, with the future of the caller. */
+    void exchange(HttpRequest request, CompletableFuture<AttemptResponse> answer) {
+        open(request, BodyHandlers.ofByteArray(), answer);
     }
 
-    /** Blocks until the head of the response has arrived. */
-    HttpResponse<InputStream> stream(HttpRequest request) throws IOException, InterruptedException {
-        return http.send(request, BodyHandlers.ofInputStream());
+    /** Reads a response whose head has arrived. */
+    interface ResponseReader<T> {
+        T read(HttpResponse<InputStream> response) throws IOException;
+    }
+
+    /** Sends a request, and reads its response on this thread. */
+    <T> T exchangeHere(HttpRequest.Builder request, Duration time, ResponseReader<T> reader)
+            throws IOException, TimeoutException, InterruptedException {
+        var endNanos = System.nanoTime() + time.toNanos();
+        var response = http.send(request.timeout(time).build(), BodyHandlers.ofInputStream());
+        // The time limit of a request ends with the head of its response.
+        var read = new CompletableFuture<Void>()
+                .completeOnTimeout(null, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        var _ = read.thenRun(() -> close(response.body()));
+        try {
+            return reader.read(response);
+        } catch (IOException failure) {
+            if (read.isDone()) throw new TimeoutException();
+            throw failure;
+        } finally {
+            read.complete(null);
+        }
+    }
+
+    private static void close(InputStream body) {
+        try {
+            body.close();
+        } catch (IOException _) {
+            // The connection is given up anyway.
+        }
     }
 
     CompletableFuture<AttemptResponse> open(HttpRequest request, HttpResponse.BodyHandler<byte[]> handler) {
         var answer = new CompletableFuture<AttemptResponse>();
+        open(request, handler, answer);
+        return answer;
+    }
+
+    private void open(
+            HttpRequest request, HttpResponse.BodyHandler<byte[]> handler, CompletableFuture<AttemptResponse> answer) {
         var response = http.sendAsync(request, handler);
         response.whenComplete((received, failure) -> {
             if (received != null) answer.complete(AttemptResponse.of(received));
@@ -404,7 +429,6 @@ public final class ParviClient implements AutoCloseable {
         answer.whenComplete((received, failure) -> {
             if (failure != null) response.cancel(true);
         });
-        return answer;
     }
 
     private <R extends Message> Call<R> call(String type, String id, String method, Message request, R prototype) {

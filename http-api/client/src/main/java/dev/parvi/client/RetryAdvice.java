@@ -31,7 +31,8 @@ enum RetryAdvice {
     static RetryAdvice of(AttemptResponse answer, String mediaType) {
         if (answer.status() == ACCEPTED && answer.isFromProcess()
                 || answer.status() == NOT_MODIFIED && answer.hasRevision()) return WAITING;
-        if (answer.isSuccess()) return mediaType.isEmpty() || answer.is(mediaType) ? COMPLETED : BROKEN;
+        if (answer.isSuccess())
+            return mediaType.isEmpty() || answer.isOutcome() || answer.is(mediaType) ? COMPLETED : BROKEN;
         var problem = answer.problem();
         return problem.code().isEmpty() ? ofProxy(answer.status()) : ofNode(problem, answer);
     }

@@ -3,7 +3,7 @@ package dev.parvi.client;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,7 +60,7 @@ final class RetryingCall<R> {
 
     enum Mode {
         ASYNC,
-        /** The caller waits for the result. */
+        /** The thread of the caller makes the attempts. */
         BLOCKING,
         /** A batch sends the attempts, and reports their ends. */
         IN_BATCH
@@ -90,7 +91,7 @@ final class RetryingCall<R> {
             if (failure instanceof CancellationException) onUnknown(false);
             cancel();
         });
-        if (mode != Mode.IN_BATCH) attempt();
+        if (mode == Mode.ASYNC) attemptInBackground();
         return result;
     }
 
@@ -132,20 +133,78 @@ final class RetryingCall<R> {
         attemptEndNanos = attemptNanos + time.toNanos();
     }
 
-    private synchronized void attempt() {
-        if (!mayAttempt()) return;
-        var time = Backoff.attempt(left());
-        onSending(nodes.select(), time);
-        HttpRequest request;
+    /** Returns the next attempt, or null if the call has ended or must wait. */
+    private synchronized @Nullable CallAttempt nextAttempt() {
+        if (!mayAttempt()) return null;
+        var token = parvi.token();
+        onSending(nodes.select(), Backoff.attempt(left()));
+        var attempt =
+                new CallAttempt(call, nodes.current(), token, attemptEndNanos, unchanged, new CompletableFuture<>());
+        current = attempt.answer();
+        return attempt;
+    }
+
+    /** Returns the action that frees the lane if this call must send the attempt, or null. A retry goes alone, so that no fault of batches can fail a call. */
+    private @Nullable Runnable admit(CallAttempt attempt) {
+        return isFirstAttempt() && call.isCombinable() ? parvi.combiner().admit(attempt) : () -> {};
+    }
+
+    private synchronized boolean isFirstAttempt() {
+        return attempts == 1;
+    }
+
+    private void attemptInBackground() {
         try {
-            request = call.request(nodes.current(), time, unchanged);
+            var attempt = nextAttempt();
+            if (attempt == null) return;
+            var freeLane = admit(attempt);
+            var ended = attempt.answer().orTimeout(attempt.left().toNanos(), TimeUnit.NANOSECONDS);
+            // A condition is code of the application, and may block.
+            ended.whenCompleteAsync(this::onEnd, call.condition() == null ? Runnable::run : parvi.executor());
+            if (freeLane == null) return;
+            ended.whenComplete((answer, failure) -> freeLane.run());
+            attempt.sendAlone();
         } catch (RuntimeException noToken) {
             fail(noToken);
-            return;
         }
-        var answer = mode == Mode.BLOCKING ? parvi.exchangeForWaiting(request) : parvi.exchange(request);
-        answer.orTimeout(time.toNanos(), TimeUnit.NANOSECONDS).whenCompleteAsync(this::onEnd, parvi.executor());
-        current = answer;
+    }
+
+    /** Makes the attempts of a blocking call, until it has ended. */
+    void attemptUntilEnd() throws InterruptedException {
+        try {
+            while (state() == State.OPEN) {
+                if (pause().isPositive()) await(result, pause());
+                var attempt = nextAttempt();
+                if (attempt != null) attemptHere(attempt);
+            }
+        } catch (RuntimeException noToken) {
+            fail(noToken);
+        }
+    }
+
+    private void attemptHere(CallAttempt attempt) throws InterruptedException {
+        var answer = attempt.answer();
+        var freeLane = admit(attempt);
+        if (freeLane == null) {
+            if (!await(answer, attempt.left())) answer.completeExceptionally(new TimeoutException());
+        } else
+            try {
+                attempt.sendHere();
+            } finally {
+                freeLane.run();
+            }
+        // The answer is complete, so this thread judges it.
+        answer.whenComplete(this::onEnd);
+    }
+
+    /** Returns whether the future has ended in time. */
+    private static boolean await(Future<?> future, Duration time) throws InterruptedException {
+        try {
+            future.get(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | CancellationException | TimeoutException _) {
+            // The caller reads the result from the future.
+        }
+        return future.isDone();
     }
 
     synchronized void onEnd(@Nullable AttemptResponse answer, @Nullable Throwable failure) {
@@ -160,7 +219,7 @@ final class RetryingCall<R> {
 
     private void onAnswer(AttemptResponse answer) {
         parvi.learn(nodes.current(), call.receiver(), answer);
-        var verdict = RetryAdvice.of(answer, mode == Mode.IN_BATCH ? "" : call.mediaType());
+        var verdict = RetryAdvice.of(answer, call.mediaType());
         if (verdict != RetryAdvice.COMPLETED && verdict != RetryAdvice.WAITING) latest = answer.problem();
         var isFinal = verdict == RetryAdvice.REFUSED || verdict == RetryAdvice.BROKEN;
         if (isFinal && latest.code().isEmpty() && parvi.nodes().areDiscovered()) {
@@ -269,9 +328,10 @@ final class RetryingCall<R> {
             return;
         }
         notBeforeNanos = System.nanoTime() + wait.toNanos();
-        if (mode == Mode.IN_BATCH) return;
+        if (mode != Mode.ASYNC) return;
         var end = new CompletableFuture<@Nullable Void>();
-        end.completeOnTimeout(null, wait.toNanos(), TimeUnit.NANOSECONDS).thenRunAsync(this::attempt, parvi.executor());
+        end.completeOnTimeout(null, wait.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRunAsync(this::attemptInBackground, parvi.executor());
         current = end;
     }
 
@@ -325,7 +385,8 @@ final class RetryingCall<R> {
     }
 
     private static String description(@Nullable Throwable failure) {
-        if (failure instanceof TimeoutException) return "no response in time";
+        if (failure instanceof TimeoutException || failure != null && failure.getClass() == HttpTimeoutException.class)
+            return "no response in time";
         if (hasCause(failure, UnresolvedAddressException.class)) return "the host name was not found";
         var message = failure == null ? null : failure.getMessage();
         return message == null ? "no connection" : message;

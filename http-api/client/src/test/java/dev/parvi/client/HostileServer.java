@@ -3,6 +3,7 @@ package dev.parvi.client;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.parvi.client.bank.Balance;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -82,6 +83,7 @@ final class HostileServer implements AutoCloseable {
                     exchange.getRequestBody().readAllBytes(),
                     System.nanoTime());
             received.add(request);
+            exchange.setStreams(new ByteArrayInputStream(request.body), null);
             script.get(Math.min(next.getAndIncrement(), script.size() - 1)).answer(exchange);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -82,6 +82,9 @@ final class BatchBodies {
                 case "key" -> call.setKey(text(json, field));
                 case "ifRevision", "if_revision" -> call.setIfRevision(revision(json, field));
                 case "minRevision", "min_revision" -> call.setMinRevision(revision(json, field));
+                case "unordered" -> call.setUnordered(flag(json, field));
+                case "timeoutMillis", "timeout_millis" -> call.setTimeoutMillis(millis(json, field));
+                case "traceparent" -> call.setTraceparent(text(json, field));
                 case "request" -> {
                     var from = (int) json.currentTokenLocation().getByteOffset();
                     json.skipChildren().finishToken();
@@ -89,7 +92,9 @@ final class BatchBodies {
                             body, from, (int) json.currentLocation().getByteOffset() - from));
                 }
                 default ->
-                    throw invalid(field, "is unknown; a call has rpc, id, request, key, ifRevision and minRevision");
+                    throw invalid(
+                            field,
+                            "is unknown; a call has rpc, id, request, key, ifRevision, minRevision, unordered, timeoutMillis and traceparent");
             }
         }
         return call.build();
@@ -105,6 +110,16 @@ final class BatchBodies {
     private static long revision(JsonParser json, String field) throws IOException {
         if (!json.getText().matches("\\d{1,18}")) throw invalid(field, "must be a revision, such as \"12\"");
         return Long.parseLong(json.getText());
+    }
+
+    private static boolean flag(JsonParser json, String field) throws IOException {
+        if (!json.currentToken().isBoolean()) throw invalid(field, "must be true or false");
+        return json.getBooleanValue();
+    }
+
+    private static int millis(JsonParser json, String field) throws IOException {
+        if (!json.getText().matches("\\d{1,9}")) throw invalid(field, "must be a number of milliseconds, such as 500");
+        return Integer.parseInt(json.getText());
     }
 
     private static Refusal invalid(String field, String message) {

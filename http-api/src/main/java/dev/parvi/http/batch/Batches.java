@@ -22,6 +22,7 @@ import dev.parvi.http.routes.Routes;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.routes.TypeAccess;
 import dev.parvi.protobuf.BatchCall;
+import dev.parvi.traces.Traceparent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -95,13 +96,13 @@ public final class Batches {
         admissionFilter.requireCapacity(answer);
         var head = RequestHead.of(request, settings);
         requireOnlyOfBatch(head, request);
-        var deadlineNanos = System.nanoTime() + head.timeout().toNanos();
+        var startNanos = System.nanoTime();
         return bodies.read(request, head.timeout(), answer).thenApply(body -> {
             var format = BodyFormat.ofRequest(RequestHead.mediaType(request), body);
             if (BodyFormat.ofReply(head.accept(), format) != format)
                 throw Refusal.ofField(
                         ProblemKind.NOT_ACCEPTABLE, "Accept", "the outcomes of a batch have the format of its calls");
-            return new Batch(request, head, answer, format, BatchBodies.read(body, format), deadlineNanos)
+            return new Batch(request, head, answer, format, BatchBodies.read(body, format), startNanos)
                     .start(body.length);
         });
     }
@@ -127,7 +128,7 @@ public final class Batches {
         private final PendingAnswer answer;
         private final BodyFormat format;
         private final List<BatchCall> all;
-        private final long deadlineNanos;
+        private final long startNanos;
         private final OutcomeStream outcomes;
         private final SharedBudget.Part held;
         /** A part that has the budget alone may exceed it, so a batch has a limit of its own. */
@@ -144,13 +145,13 @@ public final class Batches {
                 PendingAnswer answer,
                 BodyFormat format,
                 List<BatchCall> all,
-                long deadlineNanos) {
+                long startNanos) {
             this.request = request;
             this.head = head;
             this.answer = answer;
             this.format = format;
             this.all = all;
-            this.deadlineNanos = deadlineNanos;
+            this.startNanos = startNanos;
             this.outcomes = new OutcomeStream(format, all.size());
             this.held = budget.part(admissionFilter.callerOf(answer));
         }
@@ -165,6 +166,10 @@ public final class Batches {
             var byEntity = new LinkedHashMap<List<String>, Queue<Integer>>();
             for (var index = 0; index < all.size(); index++) {
                 var call = all.get(index);
+                if (call.getUnordered()) {
+                    var _ = run(index);
+                    continue;
+                }
                 byEntity.computeIfAbsent(
                                 List.of(call.getRpc().split("/", 2)[0], call.getId()), first -> new ArrayDeque<>(1))
                         .add(index);
@@ -214,8 +219,9 @@ public final class Batches {
             return Futures.done()
                     .thenCompose(begun -> send(index, part))
                     .handle((response, failure) -> {
-                        var given =
-                                failure == null ? withinBudget(response, part) : problem(Failures.cause(failure), part);
+                        var given = failure == null
+                                ? withinBudget(part.withPlacement(response), part)
+                                : problem(Failures.cause(failure), part);
                         part.endPart();
                         if (failure == null) served.incrementAndGet();
                         var isOverloaded = Answers.problemIn(given)
@@ -230,7 +236,9 @@ public final class Batches {
 
         private CompletableFuture<HttpResponse> send(int index, PendingAnswer part) {
             var call = all.get(index);
-            var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+            var own = Duration.ofMillis(Integer.toUnsignedLong(call.getTimeoutMillis()));
+            var time = own.isPositive() && own.compareTo(head.timeout()) < 0 ? own : head.timeout();
+            var left = time.minusNanos(System.nanoTime() - startNanos);
             if (!left.isPositive() || ended.isDone()) throw new Refusal(TOO_LATE);
             // The request itself has counted for the first call.
             if (index > 0) admissionFilter.requireRate(request, part);
@@ -261,7 +269,7 @@ public final class Batches {
                     call.hasMinRevision() ? call.getMinRevision() : RequestHead.CURRENT,
                     "",
                     left,
-                    head.trace(),
+                    call.getTraceparent().isEmpty() ? head.trace() : Traceparent.valid(call.getTraceparent()),
                     "",
                     "",
                     "respond-async");

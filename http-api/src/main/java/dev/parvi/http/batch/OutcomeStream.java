@@ -92,6 +92,7 @@ final class OutcomeStream {
                 case "Process-Ended" -> outcome.setProcessEnded(true);
                 case "Retry-After" -> outcome.setRetryAfter(Integer.parseInt(header.value()));
                 case "Unreadable-Fields" -> outcome.setUnreadableFields(header.value());
+                case "Parvi-Placement" -> outcome.setPlacement(header.value());
                 default -> {}
             }
         return outcome;

@@ -58,7 +58,15 @@ record BatchPath(Components components, RequestParameters parameters, Responses 
             fields.put("request", schemas.of(method.request().getDescriptorForType()));
         if (method.isQuery()) fields.put("minRevision", revision("As the header Min-Revision."));
         else fields.put("key", text("As the header Idempotency-Key."));
-        return object(fields.put("ifRevision", revision("As the header If-Match.")), "rpc", "id");
+        fields.put("ifRevision", revision("As the header If-Match."))
+                .put(
+                        "unordered",
+                        described(
+                                "boolean",
+                                "The call neither waits for other calls to its entity, nor holds them back."))
+                .put("timeoutMillis", described("integer", "Shortens the Request-Timeout of the batch for this call."))
+                .put("traceparent", text("As the header traceparent."));
+        return object(fields, "rpc", "id");
     }
 
     private JsonObject outcome(String rpc, Method method) {

@@ -49,6 +49,11 @@ public final class PendingAnswer {
         return part;
     }
 
+    /** Adds where the entity of the request is, if the client has asked for that. */
+    public HttpResponse withPlacement(HttpResponse response) {
+        return filter.withPlacement(request, response, target);
+    }
+
     public Future<HttpResponse> future() {
         return promise.future();
     }
@@ -172,8 +177,7 @@ public final class PendingAnswer {
 
     private HttpResponse filtered(HttpResponse response) {
         try {
-            var translated =
-                    protocol == null ? filter.withPlacement(request, response, target) : protocol.translate(response);
+            var translated = protocol == null ? withPlacement(response) : protocol.translate(response);
             // A later request would be refused for a header that is not ASCII.
             return filter.apply(request, isLast || client.mayHideLineEnd() ? Answers.closing(translated) : translated);
         } catch (RuntimeException | Error failure) {
