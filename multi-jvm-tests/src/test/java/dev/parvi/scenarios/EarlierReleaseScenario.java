@@ -109,8 +109,11 @@ class EarlierReleaseScenario {
         migrate(earlier, store);
         for (var n = 0; n < NODES; n++) nodes.add(start(earlier, store));
         nodes.forEach(TestNode::awaitReady);
-        var clients = IntStream.range(0, 2 * CLIENTS)
-                .mapToObj(n -> CompletableFuture.runAsync(n < CLIENTS ? this::transfer : this::sendOnce, threads))
+        var combined = new CombinedLoad(() -> nodes);
+        var work = new ArrayList<Runnable>(List.of(() -> combine(combined)));
+        for (var n = 0; n < CLIENTS; n++) work.addAll(List.of(this::transfer, this::sendOnce));
+        var clients = work.stream()
+                .map(each -> CompletableFuture.runAsync(each, threads))
                 .toList();
         migrate(Release.current(), store);
         for (var n = 0; n < NODES; n++) replace(n, Release.current(), store, clients);
@@ -120,6 +123,8 @@ class EarlierReleaseScenario {
         clients.forEach(CompletableFuture::join);
         api.awaitIdleConsumers();
         checkTransfers();
+        combined.check();
+        combined.close();
         System.out.println("rolling update: " + failures.size() + " of " + requests + " single attempts failed");
         assertThat(requests).hasValueGreaterThan(TRANSFERS_BETWEEN_STEPS);
         assertThat(failures).isEmpty();
@@ -158,6 +163,13 @@ class EarlierReleaseScenario {
             return TestNode.send("GET", node.managementUrl() + "/ready", "").statusCode() == 200;
         } catch (IOException notListening) {
             return false;
+        }
+    }
+
+    private void combine(CombinedLoad load) {
+        while (!isOver) {
+            load.burst();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }
     }
 

@@ -70,6 +70,7 @@ class FaultSeriesScenario {
                 var deletions = run.add(new DeletionLoad(cluster, store));
                 var subscribers = run.add(new SubscriberLoad(run.clients(), store, ACCOUNTS));
                 var deposits = run.add(new DepositLoad(run.clients(), ACCOUNTS)).startClients(CLIENTS);
+                var combined = run.add(new CombinedLoad(cluster::nodes)).startClient();
                 run.awaitProgress();
 
                 freeze(site, cluster, "A");
@@ -88,7 +89,7 @@ class FaultSeriesScenario {
                 run.apply(Fault.restart("C"), Fault.terminate("B"), Fault.restart("B"));
                 freezeUntilRemoved(site, cluster, deposits);
                 run.awaitProgress();
-                run.finish(deposits, subscribers);
+                run.finish(deposits, subscribers, combined);
 
                 run.apply(Fault.kill("B"), Fault.kill("C"), Fault.restart("B"));
                 assertThat(run.judge(new Account()).sentences()).isEmpty();

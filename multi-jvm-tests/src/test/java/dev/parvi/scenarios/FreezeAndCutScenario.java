@@ -12,6 +12,7 @@ import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.harness.DepositLoad;
 import dev.parvi.testkit.harness.FaultRun;
+import dev.parvi.testkit.harness.Workload;
 import dev.parvi.testkit.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -159,6 +160,9 @@ class FreezeAndCutScenario {
         var stale = cluster.node("A");
         run = FaultRun.on(cluster);
         var deposits = run.add(new DepositLoad(run.clients(), ENTITIES)).startClients(CLIENTS);
+        var loads = store.startsWith(CONTROL)
+                ? List.<Workload>of(deposits)
+                : List.of(deposits, run.add(new CombinedLoad(cluster::nodes)).startClient());
         pause(CALM);
         run.awaitProgress();
         var payers = new OutdatedAnswers();
@@ -200,7 +204,7 @@ class FreezeAndCutScenario {
         late.join();
         cluster.apply(Fault.heal());
         pause(CALM);
-        run.finish(deposits);
+        run.finish(loads.toArray(Workload[]::new));
         assertThat(cluster.node("B").isAlive()).isTrue();
 
         cluster.close();

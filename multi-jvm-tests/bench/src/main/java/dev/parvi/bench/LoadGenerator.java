@@ -1,7 +1,13 @@
 package dev.parvi.bench;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * The load generator of all benchmarks: clients that each begin their next call at the end of the last.
  *
- * <p>A client is either a thread that runs Java code, or a connection of {@link Wrk}. Clients and servers share the processors, and wrk
+ * <p>A client is either a thread that runs Java code, a loop in Node.js, or a connection of {@link Wrk}. Clients and servers share the processors, and wrk
  * needs far less of them. So compare only results of the same kind of client.
  *
  * @param servers the processes whose CPU time counts
@@ -29,6 +35,31 @@ record LoadGenerator(int clients, List<ProcessHandle> servers) {
         var before = processorTime(servers);
         var result = requests.run(clients, time);
         return new Turn(result, processorTime(servers).minus(before));
+    }
+
+    /** Sends deposits with the TypeScript client. Node.js starts for each turn, so the script first warms up for as long, and the CPU time is that of all calls. */
+    Turn runScript(Installation in, List<String> arguments, Duration time) {
+        try (var script = Objects.requireNonNull(LoadGenerator.class.getResourceAsStream("load.mjs"))) {
+            var command = new ArrayList<>(List.of(
+                    "node",
+                    "--input-type=module",
+                    "--eval",
+                    new String(script.readAllBytes(), StandardCharsets.UTF_8),
+                    "" + clients,
+                    "" + time.toMillis()));
+            command.addAll(arguments);
+            var before = processorTime(servers);
+            var lines = in.run(command).lines().mapToLong(Long::parseLong).toArray();
+            var result = Result.of(Arrays.stream(lines, 2, lines.length), time, lines[1]);
+            return new Turn(
+                    result,
+                    processorTime(servers)
+                            .minus(before)
+                            .multipliedBy(result.requests())
+                            .dividedBy(lines[0]));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     Turn repeat(IntConsumer call, Duration time) {

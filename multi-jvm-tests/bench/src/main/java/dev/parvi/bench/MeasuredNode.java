@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 
 /** A node as {@code parvi run} starts it, and its resource usage. */
 final class MeasuredNode implements AutoCloseable {
@@ -83,19 +82,6 @@ final class MeasuredNode implements AutoCloseable {
     void deposit(int count, IntFunction<String> account) {
         new LoadGenerator(PREPARING_CLIENTS, List.of())
                 .callEach(count, n -> timed("POST", "/account/" + account.apply(n) + "/deposit", "{\"amount\":1}"));
-    }
-
-    /** Returns a number from the status page. */
-    long counter(String key) {
-        try {
-            var status =
-                    TestNode.send("GET", node.managementUrl() + "/status", "").body();
-            var match = Pattern.compile("\"" + key + "\":\\s*(\\d+)").matcher(status);
-            if (!match.find()) throw new IllegalStateException("/status has no " + key + ": " + status);
-            return Long.parseLong(match.group(1));
-        } catch (IOException failure) {
-            throw new UncheckedIOException("/status failed", failure);
-        }
     }
 
     /** Returns the metrics in Prometheus format. */

@@ -23,7 +23,7 @@ record Measurement(String name, Map<String, Double> figures) {
 
     /** Returns an existing value. */
     double figure(String name) {
-        return Objects.requireNonNull(figures.get(name), name);
+        return name.equals("CPU ms") ? figure("CPU us") / 1_000 : Objects.requireNonNull(figures.get(name), name);
     }
 
     String toJson() {

@@ -22,6 +22,11 @@ final class Rounds {
         turns.put(name, new ArrayList<>());
     }
 
+    /** Gives each load a turn that does not count. */
+    void warmUp() {
+        loads.values().forEach(Supplier::get);
+    }
+
     /** The progress is on standard error. */
     void run(int rounds) {
         var order = new ArrayList<>(loads.keySet());

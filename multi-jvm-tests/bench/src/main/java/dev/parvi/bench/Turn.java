@@ -6,6 +6,24 @@ import java.util.function.ToDoubleFunction;
 
 /** One run of a load, with the CPU time that the servers used for it. */
 record Turn(LoadGenerator.Result result, Duration processor) {
+    /** Returns the turn of a job with this many units of work, which has one time for all of them. */
+    static Turn ofOnce(long units, Duration time, Duration processor) {
+        return new Turn(new LoadGenerator.Result(units, time, time, time, time, 0), processor);
+    }
+
+    /** Returns this turn for calls that each do several units of work. */
+    Turn times(int units) {
+        return new Turn(
+                new LoadGenerator.Result(
+                        result.requests() * units,
+                        result.time(),
+                        result.p50(),
+                        result.p99(),
+                        result.max(),
+                        result.failures()),
+                processor);
+    }
+
     double figure(String name) {
         return medians("", List.of(this)).figure(name);
     }

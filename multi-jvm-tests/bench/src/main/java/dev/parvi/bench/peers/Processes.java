@@ -57,7 +57,7 @@ public final class Processes implements AutoCloseable {
         return Files.createDirectories(folder.resolve(name));
     }
 
-    void start(String... command) throws IOException {
+    public void start(String... command) throws IOException {
         var all = new ArrayList<>(List.of("setsid", "sh", "-c", RUN, "sh"));
         all.addAll(List.of(command));
         var process = new ProcessBuilder(all)
@@ -78,7 +78,7 @@ public final class Processes implements AutoCloseable {
         start(command.toArray(String[]::new));
     }
 
-    List<ProcessHandle> programs() {
+    public List<ProcessHandle> programs() {
         return programs.stream().map(Process::toHandle).toList();
     }
 

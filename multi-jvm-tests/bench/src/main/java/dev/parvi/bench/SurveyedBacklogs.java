@@ -1,0 +1,110 @@
+package dev.parvi.bench;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.parvi.bench.Installation.Node;
+import dev.parvi.client.ParviClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/** The work of the {@link Survey} on a whole store, which needs a node or a command of its own for each turn. */
+record SurveyedBacklogs(Installation parvi, int accounts, int events) {
+    private static final Duration WEBHOOK_MAX = Duration.ofSeconds(20);
+
+    /** Returns the name of a data folder with this many deposits. */
+    String fill() {
+        var data = "filled-" + events;
+        try (var node = parvi.start(data);
+                var client = ParviClient.connect(URI.create(node.url()))) {
+            node.load(64).callEach(events, new Deposits(List.of(client), "a", accounts));
+        }
+        return data;
+    }
+
+    /** Returns the folder of a new copy of a store. */
+    String copy(String data) {
+        var copy = data + "-" + System.nanoTime();
+        parvi.run(List.of("cp", "-r", data, copy));
+        return copy;
+    }
+
+    void addCopies(SurveyTable table, String data) {
+        var size = " of " + events + " events";
+        var floor = "cp" + size;
+        table.add(floor, "", () -> parvi.time(List.of("cp", "-r", data, "copied-" + System.nanoTime())));
+        parvi.run(parvi.command("export", data + ".parvi", "--data", data));
+        table.add(
+                "export" + size,
+                floor,
+                () -> parvi.time(parvi.command("export", "export-" + System.nanoTime(), "--data", data)));
+        table.add(
+                "import" + size,
+                floor,
+                () -> parvi.time(parvi.command("import", data + ".parvi", "--data", "imported-" + System.nanoTime())));
+        table.add(
+                "backup" + size,
+                floor,
+                () -> parvi.time(parvi.command(
+                        "backup", "--once", "--to", "backup-" + System.nanoTime(), "--data", copy(data))));
+    }
+
+    /** Starts a node with a new webhook, and measures from its first request until it has sent all events, or the time is over. */
+    Turn webhook(String data) {
+        var received = new AtomicLong();
+        try {
+            var receiver = HttpServer.create(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100, "/", exchange -> {
+                        try (exchange) {
+                            exchange.getRequestBody().readAllBytes();
+                            received.incrementAndGet();
+                            exchange.sendResponseHeaders(204, -1);
+                        }
+                    });
+            receiver.start();
+            try (var node = parvi.start(
+                    copy(data), "--config=" + settings(receiver.getAddress().getPort()))) {
+                awaitCount(received, 1, Duration.ofMinutes(2));
+                return measure(node, received);
+            } finally {
+                receiver.stop(0);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private Path settings(int port) throws IOException {
+        var secret = Files.writeString(
+                parvi.folder().resolve("secret"), "whsec_" + Base64.getEncoder().encodeToString(new byte[32]));
+        return Files.writeString(
+                parvi.folder().resolve("webhook.conf"),
+                "parvi.webhooks = [{entity = account, url = \"http://127.0.0.1:" + port + "/\", secret-file = \""
+                        + secret + "\"}]");
+    }
+
+    private Turn measure(Node node, AtomicLong received) {
+        var first = received.get();
+        var begun = System.nanoTime();
+        var before = LoadGenerator.processorTime(node.processes().programs());
+        awaitCount(received, events, WEBHOOK_MAX);
+        return Turn.ofOnce(
+                Math.max(1, received.get() - first),
+                Duration.ofNanos(System.nanoTime() - begun),
+                LoadGenerator.processorTime(node.processes().programs()).minus(before));
+    }
+
+    private static void awaitCount(AtomicLong count, long wanted, Duration atMost) {
+        var begun = System.nanoTime();
+        while (count.get() < wanted && System.nanoTime() - begun < atMost.toNanos())
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+    }
+}
