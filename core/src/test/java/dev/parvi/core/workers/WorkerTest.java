@@ -150,6 +150,26 @@ class WorkerTest {
     }
 
     @Test
+    void a_backlog_is_read_again_only_as_far_as_it_does_not_fit_into_memory() {
+        var firstRead = new ArrayList<Object>();
+        node.faults.put("read", arguments -> {
+            if (arguments[0].equals("ledger/s")) firstRead.add(arguments[1]);
+            return null;
+        });
+        node.reactions.put("s/1", context -> context.await(slow));
+        var events = 15_000;
+        for (var n = 0; n < events; n++) node.add("s", 1);
+        node.start().pass(60);
+
+        slow.complete(null);
+
+        assertThat(node.pass(5).received)
+                .isEqualTo(
+                        IntStream.rangeClosed(1, events).mapToObj(n -> "s/" + n).toList());
+        assertThat((long) firstRead.getFirst()).isBetween(1_000L, (long) events);
+    }
+
+    @Test
     void a_reset_during_a_slow_delivery_does_not_deliver_two_events_of_an_entity_at_once() {
         node.reactions.put("s/1", context -> context.await(slow));
         node.add("s", 1).add("s", 1).start().pass(2).reset(false);
