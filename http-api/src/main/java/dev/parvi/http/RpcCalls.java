@@ -151,6 +151,7 @@ final class RpcCalls {
                     target,
                     head,
                     call.protocol.format(),
+                    false,
                     call.answer,
                     () -> call.protocol.message(call.request, head.timeout(), bodies, call.answer));
         });

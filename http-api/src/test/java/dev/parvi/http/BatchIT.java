@@ -79,6 +79,27 @@ final class BatchIT {
     }
 
     @Test
+    void a_call_may_name_a_standard_path_but_no_custom_one() throws Exception {
+        var body = bodyOf(List.of(
+                "{'rpc':'POST /wallet/{id}/deposit','id':'named','request':{'amount':5}}",
+                "{'rpc':'GET /wallet/{id}','id':'named'}",
+                "{'rpc':'GET /wallet/{id}/show','id':'named'}",
+                "{'rpc':'POST /wallet/{id}/show','id':'named'}",
+                "{'rpc':'GET /wallet/{id}/deposit','id':'named'}",
+                "{'rpc':'POST /till/{id}/deposit','id':'named','request':{'amount':5}}",
+                "{'rpc':'DELETE /wallet/{id}','id':'named'}"));
+
+        var answer = shared.http.send(request(shared, body.getBytes(UTF_8)).build(), BodyHandlers.ofString());
+
+        var outcomes = outcomesIn(answer.body());
+        assertThat(statuses(outcomes)).containsExactly(200, 200, 200, 200, 404, 404, 204);
+        assertThat(outcomes.get(1).at("/reply/balance").asInt()).isEqualTo(5);
+        assertThat(outcomes.subList(0, 4).stream()
+                        .map(each -> each.path("cacheControl").asText()))
+                .containsExactly("", "no-cache", "public, max-age=5", "");
+    }
+
+    @Test
     void a_repeated_batch_and_a_single_repetition_store_nothing() {
         var calls = List.of("{'rpc':'wallet/deposit','id':'twice','request':{'amount':5},'key':'k'}");
         send(shared, calls);
@@ -277,7 +298,11 @@ final class BatchIT {
     private static List<JsonNode> send(TestHttpServer server, List<String> calls, String... headers) {
         var answer = server.post("/_batch", bodyOf(calls), headers);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return ContractCheck.read(answer.body())
+        return outcomesIn(answer.body());
+    }
+
+    private static List<JsonNode> outcomesIn(String body) {
+        return ContractCheck.read(body)
                 .path("outcomes")
                 .valueStream()
                 .sorted(Comparator.comparing(each -> each.path("index").asInt()))

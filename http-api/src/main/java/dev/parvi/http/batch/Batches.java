@@ -171,7 +171,7 @@ public final class Batches {
                     continue;
                 }
                 byEntity.computeIfAbsent(
-                                List.of(call.getRpc().split("/", 2)[0], call.getId()), first -> new ArrayDeque<>(1))
+                                List.of(Routes.typeIn(call.getRpc()), call.getId()), first -> new ArrayDeque<>(1))
                         .add(index);
             }
             byEntity.values().forEach(this::runInOrder);
@@ -249,6 +249,7 @@ public final class Batches {
                             target,
                             headOf(call, left),
                             format,
+                            call.getRpc().startsWith("GET "),
                             part,
                             () -> CompletableFuture.completedFuture(
                                     call.getRequest().toByteArray())));

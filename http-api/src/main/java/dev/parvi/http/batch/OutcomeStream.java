@@ -5,6 +5,7 @@ import dev.parvi.http.exchange.BodyFormat;
 import dev.parvi.http.json.JsonBytes;
 import dev.parvi.protobuf.BatchOutcome;
 import dev.parvi.protobuf.BatchOutcomes;
+import dev.parvi.protobuf.CacheControl;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
@@ -93,6 +94,10 @@ final class OutcomeStream {
                 case "Retry-After" -> outcome.setRetryAfter(Integer.parseInt(header.value()));
                 case "Unreadable-Fields" -> outcome.setUnreadableFields(header.value());
                 case "Parvi-Placement" -> outcome.setPlacement(header.value());
+                case "WWW-Authenticate" -> outcome.setChallenge(header.value());
+                case "Cache-Control" -> {
+                    if (!header.value().equals(CacheControl.OF_A_COMMAND)) outcome.setCacheControl(header.value());
+                }
                 default -> {}
             }
         return outcome;
@@ -112,6 +117,9 @@ final class OutcomeStream {
             if (outcome.getRetryAfter() > 0) json.writeNumberField("retryAfter", outcome.getRetryAfter());
             if (!outcome.getUnreadableFields().isEmpty())
                 json.writeStringField("unreadableFields", outcome.getUnreadableFields());
+            if (!outcome.getCacheControl().isEmpty()) json.writeStringField("cacheControl", outcome.getCacheControl());
+            if (!outcome.getChallenge().isEmpty()) json.writeStringField("challenge", outcome.getChallenge());
+            // The TypeScript client takes the rest of the line as the body.
             if (!outcome.hasReply() && !outcome.hasProblem()) return;
             json.writeFieldName(outcome.hasReply() ? "reply" : "problem");
             json.writeRawValue(outcome.hasReply() ? outcome.getReply().toStringUtf8() : outcome.getProblem());

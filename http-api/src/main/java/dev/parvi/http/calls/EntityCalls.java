@@ -87,15 +87,20 @@ public final class EntityCalls {
         return exchange.decode(request).thenCompose(message -> exchange.send(message, exchange::completed));
     }
 
-    /** Responds to a call whose protocol carries whole messages. {@code message} reads the request, once the node has room for it. */
+    /**
+     * Responds to a call whose protocol carries whole messages. {@code message} reads the request, once the node has room for it.
+     *
+     * @param isRead whether the response has the caching headers of a GET
+     */
     public CompletableFuture<HttpResponse> call(
             Target target,
             RequestHead head,
             BodyFormat format,
+            boolean isRead,
             PendingAnswer pending,
             Supplier<CompletableFuture<byte[]>> message) {
         requireCapacity(target, pending);
-        var exchange = new Exchange(target, head, false, pending);
+        var exchange = new Exchange(target, head, isRead, pending);
         exchange.format = format;
         return message.get()
                 .thenCompose(bytes -> exchange.send(messages.ofMessage(bytes, format, target), exchange::completed));

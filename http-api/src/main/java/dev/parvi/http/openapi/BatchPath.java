@@ -88,7 +88,8 @@ record BatchPath(Components components, RequestParameters parameters, Responses 
                 .put("possiblyOutdated", described("boolean", "As the header Possibly-Outdated."))
                 .put("processEnded", described("boolean", "As the header Process-Ended."))
                 .put("retryAfter", described("integer", "As the header Retry-After."))
-                .put("unreadableFields", text("As the header Unreadable-Fields."));
+                .put("unreadableFields", text("As the header Unreadable-Fields."))
+                .put("challenge", text("As the header WWW-Authenticate."));
         return object(fields, "index", "status");
     }
 

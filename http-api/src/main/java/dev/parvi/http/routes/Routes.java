@@ -62,6 +62,9 @@ public final class Routes {
     /** By the type and the standard path of the rpc. */
     private final Map<String, MethodRoute> rpcs = new HashMap<>();
 
+    /** By the method and the template of a standard path, such as {@code GET /account/{id}}. */
+    private final Map<String, MethodRoute> operations = new HashMap<>();
+
     private final OtherRequest batch;
 
     /**
@@ -83,6 +86,7 @@ public final class Routes {
         types.forEach((name, type) -> {
             type.routes().forEach(route -> rpcs.put(name + "/" + route.method().path(), route));
             if (type.deletion() != null) rpcs.put(name + "/" + DELETION, type.deletion());
+            addOperationsOf(type);
         });
         // Each call has its own rule. If no rule permits anonymous callers, they are refused before the body is read.
         var isOpen = rpcs.values().stream().anyMatch(route -> route.access().isForEverybody());
@@ -94,6 +98,17 @@ public final class Routes {
         types.values().forEach(this::addPathsOf);
         types.values().forEach(type -> type.chosen().forEach(this::addChosen));
         types.forEach((name, type) -> reserved.put(name, reservedIdsOf(type)));
+    }
+
+    /** {@code Run} is left out, because it waits for its process only outside a batch. */
+    private void addOperationsOf(TypeRoutes type) {
+        var whole = " /" + type.type().name() + "/{id}";
+        if (type.defaultQuery() != null) operations.put("GET" + whole, type.defaultQuery());
+        if (type.deletion() != null) operations.put("DELETE" + whole, type.deletion());
+        type.methods().forEach((name, route) -> {
+            if (route.method().isQuery()) operations.put("GET" + whole + "/" + name, route);
+            if (!type.type().isRun(route.method())) operations.put("POST" + whole + "/" + name, route);
+        });
     }
 
     private Map<String, Route> reservedIdsOf(TypeRoutes type) {
@@ -256,9 +271,9 @@ public final class Routes {
 
     /** Returns the rpc that a call of a batch names, whether it has a custom path or not. Throws a {@link Refusal} if there is none. */
     public MethodRoute rpc(String name) {
-        var route = rpcs.get(name);
+        var route = rpcs.getOrDefault(name, operations.get(name));
         if (route != null) return route;
-        var type = name.split("/", 2)[0];
+        var type = typeIn(name);
         var known = rpcs.keySet().stream()
                 .filter(each -> !types.containsKey(type) || each.startsWith(type + "/"))
                 .collect(Collectors.toSet());
@@ -268,9 +283,15 @@ public final class Routes {
                 "there is no " + Text.shortened(name) + "; there is " + TypeRoutes.list(known));
     }
 
+    /** Returns the type in a name such as {@code account/get} or {@code GET /account/{id}}. */
+    public static String typeIn(String name) {
+        var parts = name.split("/", 3);
+        return parts[parts.length > 1 && parts[0].endsWith(" ") ? 1 : 0];
+    }
+
     /** Returns whether this name of a batch belongs to a query. */
     public boolean isQuery(String name) {
-        var route = rpcs.get(name);
+        var route = rpcs.getOrDefault(name, operations.get(name));
         return route != null && route.method().isQuery();
     }
 
