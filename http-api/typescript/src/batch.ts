@@ -1,5 +1,6 @@
-import { ATTEMPT_SECONDS, TIMEOUT_MILLIS, TRAVEL_MILLIS, newKey } from "./calls.js";
-import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
+import { type AnyOutcome, postBatch } from "./batch-request.js";
+import { newKey } from "./calls.js";
+import { type Nodes, type Problem, TIMEOUT_MILLIS, pause, problemOf, timeLimit } from "./nodes.js";
 
 const CALLS_MAX = 1_000;
 
@@ -28,17 +29,6 @@ interface AnyCall {
   key?: string;
 }
 
-interface AnyOutcome {
-  index: number;
-  rpc: string;
-  status: number;
-  key?: string;
-  problem?: Problem;
-  query?: boolean;
-  processEnded?: boolean;
-  retryAfter?: number;
-}
-
 /** A call without a final outcome. */
 interface Open {
   index: number;
@@ -54,8 +44,6 @@ export async function sendBatch(
   options: { signal?: AbortSignal; onOutcome?: (outcome: AnyOutcome) => void } = {},
 ): Promise<AnyOutcome[]> {
   if (calls.length > CALLS_MAX) throw new RangeError(`a batch has at most ${CALLS_MAX} calls`);
-  const limit = AbortSignal.timeout(nodes.options.timeoutMillis ?? TIMEOUT_MILLIS);
-  const over = AbortSignal.any([limit, ...(options.signal ? [options.signal] : [])]);
   const outcomes: AnyOutcome[] = [];
   const blocked = new Set<string>();
   const end = (each: Open) => {
@@ -72,6 +60,7 @@ export async function sendBatch(
     const key = call.key ?? newKey();
     return { index, call: { ...call, key }, mayBeStored: nodes.unsettled.delete(key) };
   });
+  const { signal: over, release } = timeLimit(nodes.options.timeoutMillis ?? TIMEOUT_MILLIS, options.signal);
   for (let attempts = 0; open.length > 0 && !over.aborted; attempts++) {
     const url = nodes.url;
     await attempt(nodes, open, over, (each) => {
@@ -85,8 +74,8 @@ export async function sendBatch(
     const seconds = Math.max(...open.map((each) => each.last?.retryAfter ?? 0));
     await pause(attempts, over, new Response(null, { headers: { "Retry-After": String(seconds) } }));
   }
-  // Reading the signal keeps it from being collected before its time.
-  if (limit.aborted || over.aborted) open.forEach(end);
+  release();
+  open.forEach(end);
   return outcomes;
 }
 
@@ -104,35 +93,22 @@ async function attempt(nodes: Nodes, open: Open[], over: AbortSignal, onOutcome:
     each.last = { ...outcome, index: each.index, rpc: each.call.rpc };
     onOutcome(each);
   };
-  const slow = AbortSignal.timeout(1_000 * ATTEMPT_SECONDS + TRAVEL_MILLIS);
   let isSent = false;
   try {
-    const headers = await nodes.signed({ "Content-Type": "application/json" });
-    const body = JSON.stringify({ calls: open.map((each) => each.call) });
+    const headers = await nodes.signed({});
+    const calls = open.map((each) => JSON.stringify(each.call));
     isSent = true;
-    const response = await fetch(`${nodes.url}/_batch`, { method: "POST", headers, body, signal: AbortSignal.any([over, slow]) });
-    if (!response.ok) {
-      const problem = (await problemOf(response)) ?? ofProxy(response.status);
-      for (const each of open) take(each, { status: response.status, problem, retryAfter: Number(response.headers.get("Retry-After")) || 0 });
-      return;
-    }
-    for await (const outcome of outcomesIn(response)) take(open[outcome.index], outcome);
-    throw new Error("the response has ended without this outcome");
+    const refusal = await postBatch(nodes.url, headers, calls, over, (outcome, body) =>
+      take(open[outcome.index], body ? { ...outcome, [outcome.status < 400 ? "reply" : "problem"]: JSON.parse(body) as unknown } : outcome),
+    );
+    if (!refusal) return;
+    const { status } = refusal.response;
+    const problem = problemOf(refusal) ?? ofProxy(status);
+    for (const each of open) take(each, { status, problem, retryAfter: Number(refusal.response.headers.get("Retry-After")) || 0 });
   } catch (cause) {
-    const detail = String(slow.aborted ? slow.reason : cause);
+    const detail = String(cause);
     const problem = isSent ? unknown(detail) : { status: 400, code: "unsent", detail, retryable: false };
     for (const each of open) take(each, { status: problem.status, problem });
-  }
-}
-
-/** Each outcome has a line of its own. */
-async function* outcomesIn(response: Response): AsyncGenerator<AnyOutcome> {
-  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = "";
-  for (let chunk = await reader?.read(); chunk && !chunk.done; chunk = await reader?.read()) {
-    const lines = (rest + chunk.value).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) if (line.startsWith('{"index"')) yield JSON.parse(line.replace(/,$/, "")) as AnyOutcome;
   }
 }
 

@@ -1,9 +1,5 @@
-import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
-
-export const TIMEOUT_MILLIS = 30_000;
-/** A node responds within ten seconds, unless the request names another time. */
-export const ATTEMPT_SECONDS = 10;
-export const TRAVEL_MILLIS = 2_000;
+import type { Combinable, Combiner } from "./combiner.js";
+import { ATTEMPT_SECONDS, type Answer, type Nodes, type Problem, TIMEOUT_MILLIS, TRAVEL_MILLIS, pause, problemOf, timeLimit, whole } from "./nodes.js";
 
 /** The command may have been executed. Send it again with this key to find out. */
 export class OutcomeUnknownError extends Error {
@@ -21,73 +17,89 @@ export class OutcomeUnknownError extends Error {
 
 /** Returns a UUID of version 7. Its time lets an entity refuse a retry whose outcome it has removed. */
 export function newKey(): string {
-  const random = Array.from(crypto.getRandomValues(new Uint8Array(10)), (byte, at) =>
-    (at === 0 ? 0x70 | (byte & 0x0f) : at === 2 ? 0x80 | (byte & 0x3f) : byte).toString(16).padStart(2, "0"),
-  );
-  const digits = Date.now().toString(16).padStart(12, "0") + random.join("");
-  return digits.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  const time = Date.now().toString(16).padStart(12, "0");
+  // randomUUID is several times faster, but pages on plain HTTP lack it.
+  const random = crypto.randomUUID?.().slice(15) ?? "xxx-yxxx-xxxxxxxxxxxx".replace(/[xy]/g, randomDigit);
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${random}`;
+}
+
+function randomDigit(kind: string): string {
+  const [byte = 0] = crypto.getRandomValues(new Uint8Array(1));
+  return (kind === "x" ? byte & 0xf : 0x8 | (byte & 0x3)).toString(16);
+}
+
+/** A request without its node and token. */
+export interface Call {
+  method: string;
+  path: string;
+  /** They belong to the call, which adds its key. */
+  headers: Headers;
+  body: string | ArrayBuffer | null;
+  signal?: AbortSignal | null;
+  credentials?: RequestCredentials;
+  /** Present if a batch can express the call. */
+  combinable?: Combinable;
 }
 
 /** Sends a request until its outcome is known or its time is over. All attempts have the same key. */
-export async function send(nodes: Nodes, path: string, request: Request): Promise<Response> {
-  const isRead = request.method === "GET" || request.method === "HEAD";
-  const headers = new Headers(request.headers);
-  const key = headers.get("Idempotency-Key") ?? newKey();
+export async function send(nodes: Nodes, combiner: Combiner, call: Call): Promise<Answer> {
+  const { method, headers, body, credentials } = call;
+  const isRead = method === "GET" || method === "HEAD";
+  const key = isRead ? "" : (headers.get("Idempotency-Key") ?? newKey());
   if (!isRead) headers.set("Idempotency-Key", key);
-  const body = isRead ? null : await request.arrayBuffer();
   const attemptMillis = 1_000 * (Number(headers.get("Request-Timeout")) || ATTEMPT_SECONDS) + TRAVEL_MILLIS;
-  const limit = AbortSignal.timeout(nodes.options.timeoutMillis ?? TIMEOUT_MILLIS);
-  const over = AbortSignal.any([request.signal, limit]);
+  const { signal: over, release } = timeLimit(nodes.options.timeoutMillis ?? TIMEOUT_MILLIS, call.signal);
 
+  const attempt = (url: string, signed: Headers, combinable?: Combinable) => {
+    const { signal, release } = timeLimit(attemptMillis, over);
+    const alone = () => fetch(url + call.path, { method, credentials, headers: signed, body, signal }).then(whole);
+    return (combinable ? combiner.send(url, combinable, signed, signal, alone) : alone()).finally(release);
+  };
   let mayBeStored = nodes.unsettled.delete(key);
-  let last: Response | undefined;
-  let running: Response | undefined;
+  let last: Answer | undefined;
+  let running: Answer | undefined;
   let problem: Problem | undefined;
   let failure: unknown;
   const unknown = (cause: unknown) => {
     nodes.unsettled.add(key);
     return new OutcomeUnknownError(key, problem, cause);
   };
-  for (let attempts = 0; !over.aborted; attempts++) {
-    const url = nodes.url;
-    const signed = await nodes.signed(headers).catch((cause: unknown) => {
-      throw mayBeStored && !isRead ? unknown(cause) : cause;
-    });
-    const slow = AbortSignal.timeout(attemptMillis);
-    try {
-      const init = { method: request.method, credentials: request.credentials, headers: signed, body };
-      last = await whole(await fetch(url + path, { ...init, signal: AbortSignal.any([over, slow]) }));
-      if (last.status === 202 && !/respond-async|wait/i.test(headers.get("Prefer") ?? "")) {
-        // A process runs. The same request waits for it again.
-        running = last;
+  try {
+    for (let attempts = 0; !over.aborted; attempts++) {
+      const url = nodes.url;
+      const signed = await nodes.signed(headers).catch((cause: unknown) => {
+        throw mayBeStored && !isRead ? unknown(cause) : cause;
+      });
+      try {
+        last = await attempt(url, signed, attempts === 0 ? call.combinable : undefined);
+        const { status } = last.response;
+        if (status === 202 && !/respond-async|wait/i.test(headers.get("Prefer") ?? "")) {
+          // A process runs. The same request waits for it again.
+          running = last;
+          mayBeStored = true;
+          await pause(0, over, last.response);
+          attempts = 0;
+          continue;
+        }
+        if (status < 400 || last.response.headers.has("Process-Ended")) return last;
+        problem = problemOf(last);
+        mayBeStored ||= status >= 500 && !problem?.retryable;
+        mayBeStored ||= problem?.code === "outcome-unknown" || problem?.code === "key-expired";
+        if (!(problem?.retryable ?? (status >= 500 || status === 408 || status === 429))) break;
+      } catch (cause) {
+        failure = cause;
+        last = undefined;
         mayBeStored = true;
-        await pause(0, over, last);
-        attempts = 0;
-        continue;
       }
-      if (last.status < 400 || last.headers.has("Process-Ended")) return last;
-      problem = await problemOf(last);
-      mayBeStored ||= last.status >= 500 && !problem?.retryable;
-      mayBeStored ||= problem?.code === "outcome-unknown" || problem?.code === "key-expired";
-      if (!(problem?.retryable ?? (last.status >= 500 || last.status === 408 || last.status === 429))) break;
-    } catch (cause) {
-      // Reading the signal keeps it from being collected before its time.
-      failure = slow.aborted ? slow.reason : cause;
-      last = undefined;
-      mayBeStored = true;
+      nodes.avoid(url);
+      await pause(attempts, over, last?.response);
     }
-    nodes.avoid(url);
-    await pause(attempts, over, last);
+  } finally {
+    release();
   }
-  if (running && over.aborted && !request.signal.aborted) return running;
+  if (running && over.aborted && !call.signal?.aborted) return running;
   // A rejection says nothing about an earlier attempt, unless the key belongs to another command.
   if (mayBeStored && !isRead && problem?.code !== "key-reused") throw unknown(failure);
   if (last) return last;
-  throw request.signal.aborted ? request.signal.reason : (failure ?? limit.reason);
-}
-
-/** A connection may also break within the body. */
-async function whole(response: Response): Promise<Response> {
-  const body = await response.arrayBuffer();
-  return new Response(body.byteLength > 0 ? body : null, response);
+  throw call.signal?.aborted ? call.signal.reason : (failure ?? over.reason);
 }

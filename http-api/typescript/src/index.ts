@@ -1,8 +1,10 @@
-import createClient, { type Client } from "openapi-fetch";
+import createClient, { type Client, type Middleware } from "openapi-fetch";
 import { type Batch, sendBatch } from "./batch.js";
 import { send } from "./calls.js";
+import { Combiner } from "./combiner.js";
 import { Live } from "./live.js";
 import { Nodes, type Options } from "./nodes.js";
+import { type CallOptions, resultOf, standardCall } from "./standard.js";
 
 export type { Batch, BatchCall, BatchOutcome } from "./batch.js";
 export { OutcomeUnknownError, newKey } from "./calls.js";
@@ -15,9 +17,36 @@ const BASE = "http://parvi.invalid";
 /** Returns a client for the `paths` that openapi-typescript has generated from the document of a service. */
 export function connect<Paths extends object>(options: Options): Client<Paths> & { live: Live; batch: Batch<Paths> } {
   const nodes = new Nodes(options);
-  const fetch = (request: Request) => send(nodes, request.url.slice(BASE.length), request);
-  const client = createClient<Paths>({ baseUrl: BASE, fetch });
-  client.use({ onRequest: ({ request, schemaPath }) => withPath(request, schemaPath) });
+  const combiner = new Combiner();
+  const fetch = async (request: Request) => {
+    const { method, url, signal, credentials } = request;
+    const body = method === "GET" || method === "HEAD" ? null : await request.arrayBuffer();
+    const answer = await send(nodes, combiner, { method, path: url.slice(BASE.length), headers: new Headers(request.headers), body, signal, credentials });
+    return new Response((answer.body as ArrayBuffer).byteLength > 0 ? answer.body : null, answer.response);
+  };
+  const general = createClient<Paths>({ baseUrl: BASE, fetch });
+  general.use({ onRequest: ({ request, schemaPath }) => withPath(request, schemaPath) });
+
+  const middleware: Middleware[] = [];
+  const request = async (method: string, template: string, given?: CallOptions) => {
+    const call = middleware.length === 0 && standardCall(method.toUpperCase(), template, given);
+    return call ? resultOf(await send(nodes, combiner, call)) : (general.request as (...all: unknown[]) => unknown)(method, template, given);
+  };
+  const client = {
+    ...general,
+    request,
+    GET: request.bind(null, "GET"),
+    POST: request.bind(null, "POST"),
+    DELETE: request.bind(null, "DELETE"),
+    use(...added: Middleware[]) {
+      general.use(...added);
+      middleware.push(...added);
+    },
+    eject(...removed: Middleware[]) {
+      for (const each of removed) if (middleware.includes(each)) middleware.splice(middleware.indexOf(each), 1);
+      general.eject(...removed);
+    },
+  } as Client<Paths>;
   return { ...client, live: new Live(nodes), batch: sendBatch.bind(null, nodes) as unknown as Batch<Paths> };
 }
 

@@ -1,4 +1,4 @@
-import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
+import { type Nodes, type Problem, isProblem, pause, problemOf, whole } from "./nodes.js";
 
 const PATHS_MAX = 500;
 const CHARACTERS_MAX = 128 * 1024;
@@ -99,7 +99,7 @@ export class Live {
           body: new URLSearchParams(paths.map((path) => ["watch", path])),
           signal: AbortSignal.any([signal, silence.signal]),
         });
-        const problem = (await problemOf(response)) ?? refusalOf(response);
+        const problem = (isProblem(response) ? problemOf(await whole(response.clone())) : undefined) ?? refusalOf(response);
         if (problem && (!problem.retryable || problem.code === "no-stream"))
           for (const watch of paths) this.onData(JSON.stringify({ watch, problem }));
         for await (const line of linesOf(response)) {

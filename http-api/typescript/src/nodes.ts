@@ -15,6 +15,12 @@ export interface Problem {
   retryable: boolean;
 }
 
+export const TIMEOUT_MILLIS = 30_000;
+/** A node responds within ten seconds, unless the request names another time. */
+export const ATTEMPT_SECONDS = 10;
+export const TRAVEL_MILLIS = 2_000;
+
+const TIMER_MAX_MILLIS = 2 ** 31 - 1;
 const PAUSE_MIN_MILLIS = 100;
 const PAUSE_MAX_MILLIS = 5_000;
 
@@ -47,11 +53,42 @@ export class Nodes {
   }
 }
 
-/** Returns nothing for a response of another server, such as a proxy. Leaves the body readable. */
-export async function problemOf(response: Response): Promise<Problem | undefined> {
-  if (!response.headers.get("Content-Type")?.startsWith("application/problem+json")) return undefined;
-  const problem = (await response.clone().json()) as Problem;
+/** A response whose body has arrived completely. */
+export interface Answer {
+  /** Only its status and headers can be read. */
+  response: Response;
+  body: string | ArrayBuffer;
+}
+
+/** A connection may also break within the body. */
+export const whole = async (response: Response): Promise<Answer> => ({ response, body: await response.arrayBuffer() });
+
+export const textOf = ({ body }: Answer): string => (typeof body === "string" ? body : new TextDecoder().decode(body));
+
+export const isProblem = (response: Response) => response.headers.get("Content-Type")?.startsWith("application/problem+json");
+
+/** Returns nothing for a response of another server, such as a proxy. */
+export function problemOf(answer: Answer): Problem | undefined {
+  if (!isProblem(answer.response)) return undefined;
+  const problem = JSON.parse(textOf(answer)) as Problem;
   return typeof problem.retryable === "boolean" ? problem : undefined;
+}
+
+/**
+ * Returns a signal that aborts after a time or with its parent, and the function that releases it. `AbortSignal.timeout` and `AbortSignal.any` cost several
+ * times as much, and keep their timer after the call has ended.
+ */
+export function timeLimit(millis: number, parent?: AbortSignal | null): { signal: AbortSignal; release: () => void } {
+  const limit = new AbortController();
+  const follow = () => limit.abort(parent?.reason);
+  const timer = setTimeout(() => limit.abort(new DOMException("The operation timed out.", "TimeoutError")), Math.min(millis, TIMER_MAX_MILLIS));
+  if (parent?.aborted) follow();
+  parent?.addEventListener("abort", follow);
+  const release = () => {
+    clearTimeout(timer);
+    parent?.removeEventListener("abort", follow);
+  };
+  return { signal: limit.signal, release };
 }
 
 /** Waits before the next attempt, or until the signal is aborted. */
