@@ -77,7 +77,11 @@ test("a combined call has the data, error and headers that it has alone", async 
   const keyed = (key: string, headers = {}) => ({ headers: { "Idempotency-Key": key, ...headers } });
   const id = 'same ä,"reply":%';
   await deposit(parvi, id, keyed("first"));
+  const deletion = () => parvi.DELETE("/playback/{id}", { ...of("tom"), ...keyed("last") });
+  await parvi.POST("/playback/{id}/watch", { ...of("tom"), body: { titleId: "t", positionSeconds: 60, lengthSeconds: 600 } });
+  assert.equal((await deletion()).response.status, 204);
   const calls = [
+    deletion,
     () => deposit(parvi, id, keyed("first")),
     () => deposit(parvi, id, { ...keyed("first"), body: { amount: "6" } }),
     () => deposit(parvi, id, { ...keyed("negative"), body: { amount: "-1" } }),
@@ -90,6 +94,8 @@ test("a combined call has the data, error and headers that it has alone", async 
     () => parvi.GET("/account/{id}/get", { ...of(id), headers: { "Min-Revision": "9" } }),
     () => parvi.POST("/account/{id}/get", { ...of(id), body: {} }),
     () => parvi.GET("/account/{id}/deposit" as "/account/{id}", of(id)),
+    // This rpc has a custom path.
+    () => parvi.GET("/playback/{id}/resume" as "/playback/{id}", of("tom")),
   ];
   const shown = ({ response, ...result }: { response: Response }) => {
     const { date, ...headers } = Object.fromEntries(response.headers);

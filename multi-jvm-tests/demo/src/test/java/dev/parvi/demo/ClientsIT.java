@@ -5,6 +5,7 @@ import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.sun.net.httpserver.HttpExchange;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds the TypeScript package and the sample clients outside the repository, and runs them against nodes. */
 @NullMarked
@@ -132,16 +135,14 @@ final class ClientsIT {
                     "BOB",
                     Caller.of("bob").token());
 
-            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 17", "fail 0");
+            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 25", "fail 0");
         }
     }
 
     @Tag("console")
     @Test
     void a_page_has_one_stream_and_is_current_after_a_rolling_restart(@TempDir Path data) throws Exception {
-        var pages = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        pages.createContext("/", ClientsIT::serve);
-        pages.start();
+        var pages = servePages();
         var origin = "http://127.0.0.1:" + pages.getAddress().getPort();
         try (var chromium = OpenConsole.requireChromium();
                 var cluster = start(data, 3, "parvi.http.cors.allowed-origins=" + origin)) {
@@ -178,6 +179,52 @@ final class ClientsIT {
         } finally {
             pages.stop(0);
         }
+    }
+
+    @Tag("console")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_page_of_another_origin_combines_calls_where_it_can(boolean hasBatches, @TempDir Path data) throws Exception {
+        run(clients(), Map.of(), "npx esbuild @parvi/client --bundle --format=esm --outfile=dist/parvi.js".split(" "));
+        var pages = servePages();
+        var origin = "http://127.0.0.1:" + pages.getAddress().getPort();
+        try (var chromium = OpenConsole.requireChromium();
+                var cluster = start(data, 1, "parvi.http.cors.allowed-origins=" + origin)) {
+            var page = chromium.page(900, 690, ColorScheme.LIGHT);
+            // To a page, a denied preflight looks like any other failure of the network.
+            if (!hasBatches) page.route("**/_batch", Route::abort);
+            page.navigate(origin + "/index.html#url=" + cluster.url());
+            var teller = Caller.of("tom", "teller").token();
+            var alone = new ArrayList<String>();
+            page.onRequest(request -> {
+                if (request.url().endsWith("/deposit")) alone.add(request.url());
+            });
+
+            var results = page.evaluate("""
+                    async ([url, token]) => {
+                      globalThis.setTimeout = () => 0; // Without time limits, a slow node changes nothing.
+                      crypto.randomUUID = undefined; // As on a page on plain HTTP.
+                      const parvi = (await import("./dist/parvi.js")).connect({ url, token: () => token });
+                      const all = ["5", "6", "-1"].map((amount) =>
+                        parvi.POST("/account/{id}/deposit", { params: { path: { id: "a" + amount } }, body: { amount } }));
+                      return (await Promise.all(all)).map(({ data, error, response }) =>
+                        data ? data.balance + response.headers.get("ETag") : error.code);
+                    }""", List.of(cluster.url(), teller));
+
+            Assertions.assertThat(results).isEqualTo(List.of("5\"1\"", "6\"1\"", "invalid-argument"));
+            Assertions.assertThat(alone.isEmpty()).isEqualTo(hasBatches);
+            Assertions.assertThat((String) page.evaluate("async () => (await import('./dist/parvi.js')).newKey()"))
+                    .matches("[\\da-f]{8}-[\\da-f]{4}-7[\\da-f]{3}-[89ab][\\da-f]{3}-[\\da-f]{12}");
+        } finally {
+            pages.stop(0);
+        }
+    }
+
+    private static HttpServer servePages() throws IOException {
+        var pages = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        pages.createContext("/", ClientsIT::serve);
+        pages.start();
+        return pages;
     }
 
     private static void locate(TestCluster cluster, int sequence) throws IOException {
