@@ -150,23 +150,27 @@ class WorkerTest {
     }
 
     @Test
-    void a_backlog_is_read_again_only_as_far_as_it_does_not_fit_into_memory() {
-        var firstRead = new ArrayList<Object>();
+    void events_that_wait_while_further_pages_arrive_are_not_read_again() {
+        var reads = new ArrayList<Object>();
         node.faults.put("read", arguments -> {
-            if (arguments[0].equals("ledger/s")) firstRead.add(arguments[1]);
+            if (arguments[0].equals("ledger/s")) reads.add(arguments[1]);
             return null;
         });
         node.reactions.put("s/1", context -> context.await(slow));
-        var events = 15_000;
-        for (var n = 0; n < events; n++) node.add("s", 1);
-        node.start().pass(60);
+        node.add("s", 1)
+                .add("s", 1)
+                .start()
+                .pass(2)
+                .add("s", 1)
+                .pass(2)
+                .add(neighbour(), 1)
+                .pass(2);
+        reads.clear();
 
         slow.complete(null);
 
-        assertThat(node.pass(5).received)
-                .isEqualTo(
-                        IntStream.rangeClosed(1, events).mapToObj(n -> "s/" + n).toList());
-        assertThat((long) firstRead.getFirst()).isBetween(1_000L, (long) events);
+        assertThat(node.pass(1).received).containsExactly("s/1", neighbour() + "/1", "s/2", "s/3");
+        assertThat(reads).isEmpty();
     }
 
     @Test
