@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -34,6 +36,8 @@ public final class SignInOptions {
             description = "File with the token for nodes that require sign-in. Default: the variable PARVI_TOKEN")
     private @Nullable Path tokenFile;
 
+    private final List<HttpClient> clients = new CopyOnWriteArrayList<>();
+
     /**
      * Returns a client for one port of nodes. Throws {@link StartFailure} if a file is unusable.
      *
@@ -45,7 +49,14 @@ public final class SignInOptions {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX);
         NodeSettings.reading(() -> certificates(settings, section))
                 .ifPresent(folder -> builder.sslContext(folder.context()));
-        return new SignedInClient(builder.build(), token());
+        var client = builder.build();
+        clients.add(client);
+        return new SignedInClient(client, token());
+    }
+
+    /** Closes all clients that {@link #client} has returned, and aborts their requests. */
+    public void closeClients() {
+        clients.forEach(HttpClient::shutdownNow);
     }
 
     boolean hasCertificates() {

@@ -8,6 +8,7 @@ import dev.parvi.runtime.ask.LimitsCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
 import dev.parvi.runtime.ask.QuarantineCommand;
 import dev.parvi.runtime.ask.RetentionCommand;
+import dev.parvi.runtime.ask.SignInOptions;
 import dev.parvi.runtime.ask.TopCommand;
 import dev.parvi.runtime.command.copy.BackupCommand;
 import dev.parvi.runtime.command.copy.DeleteAgainCommand;
@@ -32,6 +33,7 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -110,7 +112,16 @@ public final class Parvi {
 
     public static void main(String[] arguments) {
         HeapWatch.start();
-        executeAndExit(new Parvi(), arguments);
+        executeAndExit(commandFor(arguments), arguments);
+    }
+
+    /** Picocli instantiates and inspects every subcommand. If the first argument names one, the others are therefore left out. */
+    static Object commandFor(String... arguments) {
+        for (var subcommand : Parvi.class.getAnnotation(Command.class).subcommands()) {
+            var name = subcommand.getAnnotation(Command.class).name();
+            if (arguments.length > 0 && name.equals(arguments[0])) return new Only(subcommand);
+        }
+        return new Parvi();
     }
 
     /** Runs the command of this process, which fails if its output is lost. */
@@ -143,8 +154,9 @@ public final class Parvi {
         return commandLine(new Parvi());
     }
 
-    private static CommandLine commandLine(Object main) {
+    static CommandLine commandLine(Object main) {
         var line = new CommandLine(main);
+        if (main instanceof Only(var subcommand)) line.addSubcommand(subcommand);
         if (main instanceof Parvi)
             line.getHelpSectionMap()
                     .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandGroups());
@@ -158,9 +170,13 @@ public final class Parvi {
 
     /** The output of a node is its log, whose loss does not make its stop a failure. */
     private static int runAndCheck(ParseResult parsed) {
-        var code = new CommandLine.RunLast().execute(parsed);
-        var commands = parsed.asCommandLineList();
-        var last = commands.get(commands.size() - 1);
+        var last = parsed.asCommandLineList().getLast();
+        int code;
+        try {
+            code = new CommandLine.RunLast().execute(parsed);
+        } finally {
+            closeClients(last.getCommandSpec());
+        }
         if (code != StartFailure.Exit.OK.code() || last.getCommand() instanceof RunCommand) return code;
         last.getOut().flush();
         try {
@@ -169,6 +185,12 @@ public final class Parvi {
         } catch (StartFailure unwritten) {
             return onFailure(unwritten, last);
         }
+    }
+
+    /** An open HTTP client has a thread in native code, and the JVM waits 300 ms for such a thread before it exits. */
+    private static void closeClients(CommandSpec options) {
+        if (options.userObject() instanceof SignInOptions signIn) signIn.closeClients();
+        options.mixins().values().forEach(Parvi::closeClients);
     }
 
     private static int onWrongOption(ParameterException failure, String[] arguments) {
@@ -188,6 +210,10 @@ public final class Parvi {
         ErrorLines.print(command.getErr(), "Unexpected error: " + failure + "; see the log for details.");
         return StartFailure.Exit.FAULT.code();
     }
+
+    /** The {@code parvi} command with one of its subcommands. */
+    @Command(name = "parvi")
+    private record Only(Class<?> subcommand) {}
 
     /** Reads the version and the commit from the jar. */
     static final class Version implements CommandLine.IVersionProvider {

@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class ParviTest {
     private final StringWriter out = new StringWriter();
@@ -128,6 +129,32 @@ class ParviTest {
                 .asString()
                 .startsWith("parvi: ")
                 .endsWith("--help.");
+    }
+
+    @Test
+    void only_the_named_subcommand_is_built() {
+        assertThat(Parvi.commandLine(Parvi.commandFor("check", "--risks")).getSubcommands())
+                .containsOnlyKeys("check");
+        assertThat(Parvi.commandFor()).isInstanceOf(Parvi.class);
+        assertThat(Parvi.commandFor("chek")).isInstanceOf(Parvi.class);
+        assertThat(Parvi.commandFor("--help", "check")).isInstanceOf(Parvi.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--help", "--version", "--no-such-option", "--no-such-option run"})
+    void a_subcommand_that_is_built_alone_prints_the_same(String options) {
+        var all = Parvi.commandLine();
+        for (var name : all.getSubcommands().keySet()) {
+            var arguments = (name + " " + options).split(" ");
+            assertThat(outcome(Parvi.commandLine(Parvi.commandFor(arguments)), arguments))
+                    .isEqualTo(outcome(all, arguments));
+        }
+    }
+
+    private static String outcome(CommandLine line, String... arguments) {
+        var text = new StringWriter();
+        var writer = new PrintWriter(text, true);
+        return line.setOut(writer).setErr(writer).execute(arguments) + "\n" + text;
     }
 
     private int run(String... arguments) {
