@@ -56,6 +56,27 @@ has_less_than_a_core() {
 # Cached adapters would be machine code for the processor of the training.
 portable_cache="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 
+# Runs this installation with the given options of the JVM, and without the user's settings, which may name a store.
+# The options are split at spaces, so they name files relative to $folder.
+in_training() (
+  options=$1
+  shift
+  cd "$folder" && exec env -i PATH="$PATH" JAVA_HOME="$java_home" PARVI_JAVA_OPTS="$options" "$home/bin/parvi" "$@"
+)
+
+training_node="run --port 0 --management-port 0 --set parvi.node.accepted-risks=unsynced-commits"
+
+# Creates the archive for commands that ask a node. They only need a few classes, and a small archive loads sooner than the cache of a node.
+# The arguments are further options of the node.
+# shellcheck disable=SC2086,SC2094
+train_commands() {
+  mkfifo "$folder/input" || return
+  # The node ends with its input, which stays open until the check has ended.
+  in_training -XX:TieredStopAtLevel=1 $training_node --data asked --stop-with-parent "$@" <"$folder/input" | {
+    grep -q 'Ready at' && in_training "-XX:ArchiveClassesAtExit=commands -Xlog:disable" check --data asked
+  } 3>"$folder/input" && chmod 644 "$folder/commands" && mv -f "$folder/commands" "$home/classes-$java_version-commands.jsa"
+}
+
 # Creates the JVM's cache with the classes and profiles of a node in a cluster of two that runs the samples. Later starts use it.
 train_cache() {
   if [ $# -gt 0 ]; then
@@ -72,28 +93,54 @@ train_cache() {
   [ -d "$samples" ] || samples=$home/training
   rm -f "$cache"
   say "training the cache, which takes about a minute"
-  set -- "$home/bin/parvi" run --port 0 --management-port 0 --data "$folder" --entities "$samples" --set parvi.node.formation.nodes=2 \
-    --set parvi.node.accepted-risks=unsynced-commits
+  # shellcheck disable=SC2086
+  set -- $training_node --data "$folder" --entities "$samples" --set parvi.node.formation.nodes=2
   # The other node ends with its input, which stays open while the trained one runs.
-  # The path of the cache is relative, because PARVI_JAVA_OPTS is split at spaces.
-  (cd "$folder" && env -i PATH="$PATH" JAVA_HOME="$java_home" PARVI_JAVA_OPTS="$portable_cache -XX:AOTCacheOutput=cache" \
-    "$@" --set parvi.node.warm-up=15s --stop-when-ready) 2>&1 | tee "$folder/log" |
-    env -i PATH="$PATH" JAVA_HOME="$java_home" "$@" --stop-with-parent >/dev/null 2>&1 || true
+  in_training "$portable_cache -XX:AOTCacheOutput=cache" "$@" --set parvi.node.warm-up=15s --stop-when-ready 2>&1 | tee "$folder/log" |
+    in_training "" "$@" --stop-with-parent >/dev/null 2>&1 || true
   if ! [ -s "$folder/cache" ] || ! mv "$folder/cache" "$cache"; then
     tail -n 20 "$folder/log" >&2
     say "The cache could not be created."
     exit 3
   fi
   chmod 644 "$cache"
+  train_commands --entities "$samples" >/dev/null 2>&1 || true
   rm -rf "$folder"
 }
 
 # Whether the user has set an option of the JVM that matches one of these texts.
 has_option() {
   for option in "$@"; do
-    case "${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${PARVI_JAVA_OPTS:-}" in *"$option"*) return 0 ;; esac
+    case "${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-} ${PARVI_JAVA_OPTS:-}" in *"$option"*) return 0 ;; esac
   done
   return 1
+}
+
+# Whether the command only prints a text of its own or the answer of a node.
+only_asks() {
+  case $1 in '' | -* | version | check | explain | top | processes | limits | quarantine | consumers | retention) return 0 ;; esac
+  return 1
+}
+
+# Whether the command has too little work for the optimising compiler.
+is_light() {
+  case $1 in dev | new | openapi | proto | bundle | config | token) return 0 ;; esac
+  only_asks "$1"
+}
+
+# Prints the archive or cache of classes with which the command starts soonest, if there is one.
+archive_for() {
+  ! has_option SharedArchiveFile ArchiveClassesAtExit DynamicDump -XX:AOT || return 0
+  # The JVM loads all classes of a cache at once, which only pays for a node.
+  case $1 in run | cluster | dev) endings=".aot -start.aot .jsa" ;; *) endings=".jsa .aot" ;; esac
+  # With agents or changed modules, the JVM ignores a cache. With the other options, which a file may hide, it refuses to start.
+  ! has_option -javaagent -agent --add- -Dcom.sun.management FlightRecord -Xshare ClassList @ VMOptionsFile || endings=.jsa
+  ! only_asks "$1" || endings="-commands.jsa $endings"
+  for ending in $endings; do
+    [ -s "$home/classes-$java_version$ending" ] || continue
+    printf '%s\n' "$home/classes-$java_version$ending"
+    return
+  done
 }
 
 # Replaces this shell with the command. PARVI_JAVA_OPTS is passed to the JVM, for example -Xmx2g. PARVI_CLASS_PATH is put behind the class
@@ -135,15 +182,17 @@ start() {
   # shellcheck disable=SC2086
   set -- -Dparvi.samples="$home/samples" -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=0 -XX:G1RSetUpdatingPauseTimePercent=90 \
     -XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:Tier3DelayOn=2 -XX:Tier3DelayOff=1 ${PARVI_JAVA_OPTS:-} "$@"
-  ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || set -- -XX:+UseTransparentHugePages "$@"
-  if [ -s "$home/classes-$java_version.aot" ] && ! has_option -Xshare SharedArchiveFile ArchiveClassesAtExit -XX:AOT; then
-    # shellcheck disable=SC2086
-    set -- $portable_cache -XX:AOTCache="$home/classes-$java_version.aot" '-Xlog:aot*=off' "$@"
-  elif [ -s "$home/classes-$java_version.jsa" ]; then
-    set -- -XX:SharedArchiveFile="$home/classes-$java_version.jsa" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off "$@"
-  fi
+  # The heap of ZGC is shared memory, for which another setting of the kernel applies.
+  has_option +UseZGC || ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || set -- -XX:+UseTransparentHugePages "$@"
+  archive=$(archive_for "$command")
+  # shellcheck disable=SC2086
+  case $archive in
+    *.aot) set -- $portable_cache -XX:AOTCache="$archive" '-Xlog:aot*=off' "$@" ;;
+    *.jsa) set -- -XX:SharedArchiveFile="$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off "$@" ;;
+  esac
   # The optimising compiler doubles the rate, but takes a minute of processor time.
-  if { [ "$command" = dev ] || has_less_than_a_core; } && ! has_option Tiered; then set -- -XX:TieredStopAtLevel=1 "$@"; fi
+  # A cache that is trained without it would keep later nodes from ever optimising its methods.
+  if { is_light "$command" || has_less_than_a_core; } && ! has_option Tiered AOTCacheOutput; then set -- -XX:TieredStopAtLevel=1 "$@"; fi
   if [ -t 1 ]; then terminal=true; else terminal=false; fi
   exec "$java" -Dparvi.terminal=$terminal --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED "$@"
 }

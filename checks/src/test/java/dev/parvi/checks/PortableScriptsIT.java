@@ -26,11 +26,16 @@ class PortableScriptsIT {
     private static final List<String> SCRIPTS =
             List.of("mvnw", "parvi", "tools/distribution/src/parvi", "tools/distribution/src/launcher.sh");
 
+    private static final String FIRST_COMPILER = "<-XX:TieredStopAtLevel=1>";
+
     private static final String JAVA = """
             case $* in
               -XshowSettings*) echo "    java.home = $SANDBOX/jdk" >&2 ;;
-              *AOTCacheOutput*)
-                for option; do case $option in -XX:AOTCacheOutput=*) echo trained >"${option#*=}" ;; esac; done ;;
+              *AOTCacheOutput* | *ArchiveClassesAtExit*)
+                for option; do
+                  case $option in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo trained >"${option#*=}" ;; esac
+                done ;;
+              *--stop-with-parent*) echo 'Ready at'; cat ;;
               *) printf '<%s>' "$0" "$@" ;;
             esac
             """;
@@ -120,6 +125,56 @@ class PortableScriptsIT {
         succeeds("./parvi train");
         assertThat(sandbox.resolve("clone/tools/distribution/target/distribution/parvi-1/classes-25.aot"))
                 .hasContent("trained");
+        assertThat(succeeds("./parvi check")).contains("/classes-25-commands.jsa>");
+    }
+
+    @Test
+    void each_installed_command_gets_its_archive_and_light_ones_only_the_first_compiler() {
+        succeeds("./parvi install");
+        assertThat(succeeds("../.local/bin/parvi run"))
+                .contains("/classes-25-start.aot>")
+                .doesNotContain(".jsa");
+        assertThat(succeeds("../.local/bin/parvi check")).contains("/classes-25-commands.jsa>", FIRST_COMPILER);
+        assertThat(succeeds("../.local/bin/parvi openapi")).contains("/classes-25.jsa>", FIRST_COMPILER);
+        assertThat(succeeds("PARVI_JAVA_OPTS=-XX:TieredStopAtLevel=4 ../.local/bin/parvi check"))
+                .doesNotContain(FIRST_COMPILER);
+    }
+
+    @Test
+    void a_trained_cache_is_preferred_and_does_not_delay_the_optimising_compiler() {
+        assertThat(succeeds("./parvi install && ../.local/bin/parvi train && ../.local/bin/parvi run"))
+                .contains("/classes-25.aot>")
+                .doesNotContain("Tier4");
+    }
+
+    @Test
+    void a_node_gets_no_cache_or_archive_that_the_options_of_the_user_rule_out() {
+        succeeds("./parvi install");
+        for (var options :
+                List.of("PARVI_JAVA_OPTS=-javaagent:a.jar", "_JAVA_OPTIONS=-Xshare:off", "JDK_JAVA_OPTIONS=@file"))
+            assertThat(succeeds(options + " ../.local/bin/parvi run"))
+                    .contains("/classes-25.jsa>")
+                    .doesNotContain("AOTCache");
+        assertThat(succeeds("PARVI_JAVA_OPTS=-XX:AOTCache=own ../.local/bin/parvi run"))
+                .doesNotContain("/classes-25");
+    }
+
+    @Test
+    void a_node_that_cannot_be_trained_is_installed_without_archives() throws IOException {
+        program("jdk/bin/java", "printf '<%s>' \"$@\"; case $* in *--stop-w*) exit 3 ;; esac\n");
+        assertThat(succeeds("./parvi install && ../.local/bin/parvi run && ../.local/bin/parvi check"))
+                .contains("<run>", "<check>")
+                .doesNotContain("/classes-25");
+    }
+
+    @Test
+    void a_cache_is_trained_with_the_optimising_compiler_even_with_less_than_a_core() throws IOException {
+        succeeds("./parvi install");
+        program("usr/bin/cat", "echo 50000 100000\n");
+        program("jdk/bin/java", "printf '<%s>' \"$@\"\n");
+        assertThat(succeeds("../.local/bin/parvi run")).contains(FIRST_COMPILER);
+        assertThat(succeeds("PARVI_JAVA_OPTS=-XX:AOTCacheOutput=cache ../.local/bin/parvi run"))
+                .doesNotContain(FIRST_COMPILER);
     }
 
     @Test

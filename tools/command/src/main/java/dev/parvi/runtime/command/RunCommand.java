@@ -152,6 +152,7 @@ final class RunCommand implements Callable<Integer> {
     /** A long training, which has a warm-up, also runs processes of the samples. */
     private static int serveFew(Node node, boolean isLong) {
         send(node.clientUrl() + "/" + node.shownTypes().get(0) + "/first", "");
+        if (node.shownTypes().contains("account")) send(node.clientUrl() + "/account/first/deposit", "{\"amount\": 1}");
         for (var n = 0; n < TRAINED_PROCESSES && isLong && node.shownTypes().contains("wire"); n++) {
             send(node.clientUrl() + "/account/a" + n + "/deposit", "{\"amount\": 1}");
             send(node.clientUrl() + "/wire/w" + n + "/run", "{\"from\": \"a" + n + "\", \"to\": \"b\", \"amount\": 1}");
