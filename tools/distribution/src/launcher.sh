@@ -190,6 +190,11 @@ start() {
     *.aot) set -- $portable_cache -XX:AOTCache="$archive" '-Xlog:aot*=off' "$@" ;;
     *.jsa) set -- -XX:SharedArchiveFile="$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off "$@" ;;
   esac
+  # Without profiles, the optimising compiler would take a quarter of a start for methods that only the start calls.
+  case $archive in
+    *-start.aot) set -- -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=8000 -XX:Tier4CompileThreshold=200000 \
+      -XX:Tier4BackEdgeThreshold=600000 "$@" ;;
+  esac
   # The optimising compiler doubles the rate, but takes a minute of processor time.
   # A cache that is trained without it would keep later nodes from ever optimising its methods.
   if { is_light "$command" || has_less_than_a_core; } && ! has_option Tiered AOTCacheOutput; then set -- -XX:TieredStopAtLevel=1 "$@"; fi

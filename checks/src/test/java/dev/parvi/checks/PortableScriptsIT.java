@@ -132,7 +132,7 @@ class PortableScriptsIT {
     void each_installed_command_gets_its_archive_and_light_ones_only_the_first_compiler() {
         succeeds("./parvi install");
         assertThat(succeeds("../.local/bin/parvi run"))
-                .contains("/classes-25-start.aot>")
+                .contains("/classes-25-start.aot>", "Tier4")
                 .doesNotContain(".jsa");
         assertThat(succeeds("../.local/bin/parvi check")).contains("/classes-25-commands.jsa>", FIRST_COMPILER);
         assertThat(succeeds("../.local/bin/parvi openapi")).contains("/classes-25.jsa>", FIRST_COMPILER);
