@@ -31,9 +31,6 @@ final class Lane {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Retry.PAUSE_MAX;
 
-    /** What an event needs in memory besides its stored form. */
-    static final int EVENT_BYTES = 300;
-
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final String entity;
@@ -204,16 +201,9 @@ final class Lane {
             events.addLast(event);
     }
 
-    /** Frees the memory of the events beyond this size. The history has them. */
-    void keepAtMost(long bytes) {
-        var left = bytes;
-        var kept = 0;
-        for (var event : events) {
-            left -= EVENT_BYTES + event.event().getSerializedSize();
-            if (left < 0) break;
-            kept++;
-        }
-        while (events.size() > kept) events.removeLast();
+    /** Frees the memory of the events. The history has them. */
+    void forget() {
+        events.clear();
     }
 
     /** Takes the first events of the history up to a revision. Missing ones were purged by force. */

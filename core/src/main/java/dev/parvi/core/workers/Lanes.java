@@ -43,9 +43,6 @@ import org.jspecify.annotations.Nullable;
 /** Delivers the events of different entities in parallel, and those of one entity in order. Not thread-safe. */
 final class Lanes {
     private static final int HISTORY_PAGE = 100;
-    /** For the events that wait from earlier pages. */
-    private static final int KEPT_BYTES_MAX = 4 << 20;
-
     private static final int HANDLED_MAX = 10_000;
     private static final Duration RETRIES_EVERY = Duration.ofMillis(250);
 
@@ -140,9 +137,8 @@ final class Lanes {
         var hasEvents = !page.events().isEmpty() || !page.damaged().isEmpty();
         pages.addLast(new OpenPage(page.next(), until, hasEvents, new HashSet<>()));
         if (!hasEvents) return;
-        var share = bytesOfLane();
-        ready.forEach(lane -> lane.keepAtMost(share));
-        active.forEach(lane -> lane.keepAtMost(share));
+        ready.forEach(Lane::forget);
+        active.forEach(Lane::forget);
         var firstDamaged = new HashMap<String, Long>();
         for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
         if (isOfProcess) page.events().forEach(this::onLaterEvent);
@@ -154,11 +150,6 @@ final class Lanes {
             if (isNew(event)) lane(event.log(), event.revision()).extendTo(event.revision());
         page.events().forEach(ahead::onFed);
         page.damaged().forEach(ahead::onFed);
-    }
-
-    /** The feed runs ahead of a slow consumer. A lane that had to drop all its events would read them again after each page. */
-    private int bytesOfLane() {
-        return KEPT_BYTES_MAX / Math.max(1, ready.size() + active.size());
     }
 
     /** A later event of a process may end the turn that its lane watches, or the hold, as a cancellation does. */
@@ -264,8 +255,7 @@ final class Lanes {
         if (idle > 0) pass(lane, idle, now);
         else if (event != null && quarantine != null) end(lane, Withheld.quarantined(quarantine), now);
         else if (event == null) {
-            var count = Math.clamp(bytesOfLane() / (2 * Lane.EVENT_BYTES), 1, HISTORY_PAGE);
-            var history = host.store().read(lane.entity(), lane.next(), lane.last(), count);
+            var history = host.store().read(lane.entity(), lane.next(), lane.last(), HISTORY_PAGE);
             lane.enter(new Lane.Reading(lane.last(), host.watch(history)));
         } else {
             var sender = new CommandSender(host, consumer, event, states, earlierRejections);

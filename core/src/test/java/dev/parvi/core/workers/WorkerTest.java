@@ -150,30 +150,6 @@ class WorkerTest {
     }
 
     @Test
-    void events_that_wait_while_further_pages_arrive_are_not_read_again() {
-        var reads = new ArrayList<Object>();
-        node.faults.put("read", arguments -> {
-            if (arguments[0].equals("ledger/s")) reads.add(arguments[1]);
-            return null;
-        });
-        node.reactions.put("s/1", context -> context.await(slow));
-        node.add("s", 1)
-                .add("s", 1)
-                .start()
-                .pass(2)
-                .add("s", 1)
-                .pass(2)
-                .add(neighbour(), 1)
-                .pass(2);
-        reads.clear();
-
-        slow.complete(null);
-
-        assertThat(node.pass(1).received).containsExactly("s/1", neighbour() + "/1", "s/2", "s/3");
-        assertThat(reads).isEmpty();
-    }
-
-    @Test
     void a_reset_during_a_slow_delivery_does_not_deliver_two_events_of_an_entity_at_once() {
         node.reactions.put("s/1", context -> context.await(slow));
         node.add("s", 1).add("s", 1).start().pass(2).reset(false);

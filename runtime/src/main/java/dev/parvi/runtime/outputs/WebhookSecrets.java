@@ -2,7 +2,9 @@ package dev.parvi.runtime.outputs;
 
 import dev.parvi.protobuf.text.SavedText;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
@@ -10,18 +12,30 @@ import java.util.List;
 import java.util.StringJoiner;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Signs requests with each secret of a file. The file is read each time, so that secrets can change while the node runs.
  *
  * <p>Source: Standard Webhooks 1.0.0, symmetric signatures.
- *
- * @param key the setting that names the file
  */
-record WebhookSecrets(Path file, String key) {
+final class WebhookSecrets {
     private static final String PREFIX = "whsec_";
     private static final String ALGORITHM = "HmacSHA256";
     private static final int BYTES_MIN = 24;
+
+    private final Path file;
+    private final String key;
+    private volatile @Nullable Decoded last;
+
+    /** Reading the file is cheap, but decoding it for each request is not. */
+    private record Decoded(ByteBuffer content, List<byte[]> secrets) {}
+
+    /** @param key the setting that names the file */
+    WebhookSecrets(Path file, String key) {
+        this.file = file;
+        this.key = key;
+    }
 
     /** Returns the value of {@code webhook-signature}. Throws an {@link IllegalArgumentException} that names the setting. */
     String sign(String id, long seconds, byte[] body) {
@@ -41,6 +55,9 @@ record WebhookSecrets(Path file, String key) {
 
     List<byte[]> read() {
         try {
+            var content = ByteBuffer.wrap(Files.readAllBytes(file));
+            var known = last;
+            if (known != null && known.content.equals(content)) return known.secrets;
             var secrets = SavedText.read(file)
                     .lines()
                     .map(String::strip)
@@ -48,6 +65,7 @@ record WebhookSecrets(Path file, String key) {
                     .map(this::decode)
                     .toList();
             if (secrets.isEmpty()) throw invalid();
+            last = new Decoded(content, secrets);
             return secrets;
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(
