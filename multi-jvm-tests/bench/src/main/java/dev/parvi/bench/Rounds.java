@@ -24,7 +24,9 @@ final class Rounds {
 
     /** Gives each load a turn that does not count. */
     void warmUp() {
-        loads.values().forEach(Supplier::get);
+        for (var load : loads.values()) {
+            var _ = load.get();
+        }
     }
 
     /** The progress is on standard error. */
