@@ -1,6 +1,7 @@
 package dev.parvi.testkit.ledger;
 
 import dev.parvi.core.process.StoredCalls;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
@@ -76,7 +77,10 @@ final class Audit {
                 addRun(id, history, state, false);
                 history = new RunHistory(id, cases);
             }
-            if (event.hasEnded()) addRun(id, history, state, event.getEnded().getStatus() != Status.COMPLETED);
+            if (event.hasEnded()) {
+                addRun(id, history, state, event.getEnded().getStatus() != Status.COMPLETED);
+                checkSignals(id, history, state, event.getEnded().getDiscardedList());
+            }
             var next = ProcessEvents.apply(state, event);
             history.add(state, next);
             state = next;
@@ -91,7 +95,7 @@ final class Audit {
                     && (!call.hasTask() || call.getTask().getBegun() > 0))
                 attempted.put(StoredCalls.keyOf(TYPE + id, last.getName(), call), call);
         var listed = stateOf(id).getUnsettledList().stream()
-                .filter(effect -> effect.getRun() == last.getRuns() + 1)
+                .filter(effect -> effect.getRun() == last.getRuns() + 1 && !effect.hasReceivedAt())
                 .toList();
         var unsettled = new HashMap<String, UnsettledEffect>();
         for (var effect : listed) {
@@ -103,6 +107,25 @@ final class Audit {
                 .filter(effect -> effect.getWhat().contains("compensation"))
                 .count();
         runs.add(new EndedRun(history, hasFailed, RunHistory.booksOf(last), unsettled, dropped));
+    }
+
+    /** Each signal in the mailbox of an ended process is listed or discarded. A taken one is listed only if its run may not have acted on it. */
+    private void checkSignals(String id, RunHistory history, ProcessState last, List<String> discarded) {
+        var listed = new ArrayList<String>();
+        for (var effect : stateOf(id).getUnsettledList())
+            if (effect.hasReceivedAt() && effect.getRun() == last.getRuns() + 1)
+                listed.add(effect.getWhat() + " of "
+                        + Calls.instant(effect.getReceivedAt()).toEpochMilli());
+        for (var signal : last.getSignalsList()) {
+            if (signal.getKind() != ProcessCall.Kind.SIGNAL) continue;
+            var name = Calls.describe(signal) + " of " + signal.getTimeMillis();
+            var isDiscarded = discarded.contains(signal.getName());
+            require(isDiscarded || listed.remove(name), name + " is unused, and is not listed");
+            cases.add(isDiscarded ? "discarded signal" : "unused signal");
+        }
+        require(
+                listed.isEmpty() || history.isOverridden() || history.mayHaveStoppedEarly(),
+                listed + " are listed without reason");
     }
 
     /** Throws at the first violation. Returns the names of the cases that the seed has had. */

@@ -7,6 +7,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.process.StepSpec;
 import dev.parvi.process.Task;
 import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.ledger.Books.Belief;
@@ -80,6 +81,11 @@ record Charges(ProcessContext process, Provider provider, Books books, Release r
             case 0 -> process.step(name, item, answering::run, undo(item));
             case 1 -> process.step(name, item, String.class, answering, undo(item));
             case 2, 3 -> process.step(name, item, retry(random), any::run, undo(item));
+            case 4 ->
+                process.step(StepSpec.of(name, String.class, any)
+                        .input(item)
+                        .retry(retry(random))
+                        .undo(undo(item)));
             default -> process.step(name, item, String.class, retry(random), any, undo(item));
         }
     }
@@ -123,7 +129,12 @@ record Charges(ProcessContext process, Provider provider, Books books, Release r
             case 0 -> process.startStep(name, item, retry(random), code::run, undo(item));
             case 1 -> process.startStep(name, item, String.class, retry(random), code, undo(item));
             case 2 -> process.startStep(name, item, retry(random), code::run);
-            default -> process.startStep(name, item, String.class, retry(random), code);
+            default ->
+                item.hashCode() % 2 == 0
+                        ? process.startStep(name, item, String.class, retry(random), code)
+                        : process.startStep(StepSpec.of(name, String.class, code)
+                                .input(item)
+                                .retry(retry(random)));
         };
     }
 

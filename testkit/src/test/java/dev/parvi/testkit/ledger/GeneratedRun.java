@@ -70,6 +70,7 @@ final class GeneratedRun {
             return request;
         }
         var seed = request.getText().replace("!", "");
+        if (Long.parseLong(seed) % 3 == 0) process.discardUnused(Errand.ON_NUDGE);
         races = request.getText().length() - seed.length();
         var random = new SplittableRandom(Long.parseLong(seed) + request.getAmount());
         for (var left = depth == 0 ? random.nextInt(1, 4) : 1; left > 0; left--) editedStatement(random.split());

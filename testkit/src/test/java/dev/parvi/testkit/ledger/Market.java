@@ -41,6 +41,8 @@ public final class Market {
                             "JOINED_AT_END child",
                             "CANCELLED child",
                             "DROPPED child",
+                            "unused signal",
+                            "discarded signal",
                             "lost step"))
             .toList();
 
