@@ -37,7 +37,7 @@ record LoadGenerator(int clients, List<ProcessHandle> servers) {
         return new Turn(result, processorTime(servers).minus(before));
     }
 
-    /** Sends deposits with the TypeScript client. Node.js starts for each turn, so the script first warms up for as long, and the CPU time is that of all calls. */
+    /** Sends deposits with the TypeScript client. Node.js starts for each turn, so the script first warms up for the length of a turn. The CPU time includes the warm-up. */
     Turn runScript(Installation in, List<String> arguments, Duration time) {
         try (var script = Objects.requireNonNull(LoadGenerator.class.getResourceAsStream("load.mjs"))) {
             var command = new ArrayList<>(List.of(

@@ -57,7 +57,7 @@ final class PekkoBench implements Callable<Integer> {
             names = "--parvi",
             paramLabel = "DIR",
             defaultValue = "${sys:parvi.installed}",
-            description = "The installation. Default: that of the clone.")
+            description = "The installation. Default: the clone's installation.")
     private Path parvi = Path.of("");
 
     @Option(

@@ -47,7 +47,7 @@ final class Survey implements Callable<Integer> {
             names = "--parvi",
             paramLabel = "DIR",
             defaultValue = "${sys:parvi.installed}",
-            description = "The installation. Default: that of the clone.")
+            description = "The installation. Default: the clone's installation.")
     private Path home = Path.of("");
 
     @Option(

@@ -21,7 +21,7 @@ final class MavenRun implements BuildTool {
     private static final Pattern LIBRARY =
             Pattern.compile("\\s*\\S+?:(compile|runtime|provided|system):(.+?)(?: \\(optional\\))?(?: -- module .*)?");
 
-    /** The elements of {@code build} that name folders of sources, including those of the build helper and the protobuf plugin. */
+    /** The elements of {@code build} that name folders of sources, also in the settings of the build helper and the protobuf plugin. */
     private static final List<String> SOURCES = List.of(
             "sourceDirectory",
             "resources/resource/directory",
