@@ -11,21 +11,21 @@ final class SqliteReader implements ReaderPool.Reader<SqliteReads> {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteReader.class);
 
     private final SqliteFile file;
-    private final FeedTail tail;
+    private final FeedTypes types;
     private final boolean verifySnapshots;
     private @Nullable SqliteReads reads;
 
     /** Connects at once, so that a store with an unreadable file does not start. */
-    SqliteReader(SqliteFile file, FeedTail tail, boolean verifySnapshots) throws SQLException {
+    SqliteReader(SqliteFile file, FeedTypes types, boolean verifySnapshots) throws SQLException {
         this.file = file;
-        this.tail = tail;
+        this.types = types;
         this.verifySnapshots = verifySnapshots;
-        this.reads = new SqliteReads(file, tail, verifySnapshots);
+        this.reads = new SqliteReads(file, types, verifySnapshots);
     }
 
     @Override
     public SqliteReads connected() throws SQLException {
-        if (reads == null) reads = new SqliteReads(file, tail, verifySnapshots);
+        if (reads == null) reads = new SqliteReads(file, types, verifySnapshots);
         return reads;
     }
 

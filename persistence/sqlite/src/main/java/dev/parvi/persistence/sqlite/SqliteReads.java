@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.List;
 
 /** The queries of readers, on one connection. Not thread-safe. */
 final class SqliteReads extends SqlReads implements AutoCloseable {
@@ -19,24 +20,24 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
     static final int FEED_ROWS_MAX = 10_000;
 
     private final SqliteFile file;
-    private final FeedTail tail;
+    private final FeedTypes types;
     private final Connection connection;
     private final SqliteIncarnations incarnations;
     private final PreparedStatement begin;
     private final PreparedStatement end;
     private final PreparedStatement findLastPosition;
     private final PreparedStatement findFeed;
-    private final PreparedStatement findTypes;
+    private final FeedTypes.Queries typeQueries;
 
-    SqliteReads(SqliteFile file, FeedTail tail, boolean verifySnapshots) throws SQLException {
-        this(file, tail, file.openReader(), verifySnapshots);
+    SqliteReads(SqliteFile file, FeedTypes types, boolean verifySnapshots) throws SQLException {
+        this(file, types, file.openReader(), verifySnapshots);
     }
 
-    private SqliteReads(SqliteFile file, FeedTail tail, Connection connection, boolean verifySnapshots)
+    private SqliteReads(SqliteFile file, FeedTypes types, Connection connection, boolean verifySnapshots)
             throws SQLException {
         super(file, connection, verifySnapshots, dialect(connection));
         this.file = file;
-        this.tail = tail;
+        this.types = types;
         this.connection = connection;
         incarnations = new SqliteIncarnations(connection);
         begin = connection.prepareStatement("BEGIN");
@@ -44,9 +45,7 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
         findLastPosition = connection.prepareStatement("SELECT max(position) FROM event");
         findFeed = connection.prepareStatement("SELECT revision, writer, record, checksum, position, id, deleted"
                 + " FROM event CROSS JOIN entity ON number = entity WHERE position > ? ORDER BY position");
-        findTypes = connection.prepareStatement("SELECT substr(id, 1, instr(id, '/')), max(position), count(*)"
-                + " FROM (SELECT position, entity FROM event WHERE position >= ? AND position < ? ORDER BY position"
-                + " LIMIT " + (FeedTail.EVENTS_MAX + 1) + ") CROSS JOIN entity ON number = entity GROUP BY 1");
+        typeQueries = FeedTypes.Queries.of(connection);
     }
 
     private static Dialect dialect(Connection connection) throws SQLException {
@@ -73,7 +72,12 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
     /** Positions grow in commit order, and a transaction sees all commits up to one moment, so no event appears later before the cursor. */
     FeedPage feed(Slices slices, String prefix, String cursor, int max) throws SQLException {
         return inTransaction(() -> {
-            var next = tail.skip(prefix, position(cursor) + 1, lastPosition() + 1, findTypes);
+            var from = position(cursor) + 1;
+            var feedEnd = lastPosition() + 1;
+            var next = types.skip(prefix, from, feedEnd, typeQueries);
+            // The next page may skip further events, which is much faster than examining them.
+            if (next - from >= FEED_ROWS_MAX)
+                return new FeedPage(List.of(), List.of(), incarnations.cursorAt(next - 1), next == feedEnd);
             return feedNow(slices, prefix, next - 1, max);
         });
     }

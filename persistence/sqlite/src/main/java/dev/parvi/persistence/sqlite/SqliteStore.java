@@ -85,9 +85,9 @@ final class SqliteStore extends SqlStore<SqliteReads> {
 
     private static List<SqliteReader> openReaders(SqliteFile file, PersistenceSettings settings) throws SQLException {
         var readers = new ArrayList<SqliteReader>();
-        var tail = new FeedTail();
+        var types = new FeedTypes();
         for (var n = 0; n < settings.readers(); n++)
-            readers.add(new SqliteReader(file, tail, settings.verifySnapshots()));
+            readers.add(new SqliteReader(file, types, settings.verifySnapshots()));
         return readers;
     }
 

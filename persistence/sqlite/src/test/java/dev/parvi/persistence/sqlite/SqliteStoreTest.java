@@ -319,6 +319,40 @@ final class SqliteStoreTest extends SqlStoreConformance {
     }
 
     @Test
+    void a_reader_skips_several_blocks_of_other_types_with_one_page() {
+        var block = FeedTypes.BLOCK_POSITIONS;
+        var texts = IntStream.range(0, block).mapToObj(n -> "").toArray(String[]::new);
+        client.append("rare/1", 0, "w", "first");
+        for (var n = 0; n < 4; n++) client.append("many/1", (long) n * block, "w", texts);
+        client.append("rare/1", 1, "w", "second");
+        var reader = new FeedReader(client.store(), Slices.ALL, "rare/", "", 10);
+        var pages = 1;
+        while (!reader.next().isLast()) pages++;
+        assertThat(reader.revisions("rare/1")).containsExactly(1L, 2L);
+        assertThat(pages).isEqualTo(3);
+    }
+
+    @Test
+    void a_reader_misses_no_event_at_positions_that_a_restored_file_uses_again() throws SQLException {
+        var copy = folder.resolve("copy.db");
+        client.append("b/1", 0, "w", "kept");
+        var reader = new FeedReader(client.store(), Slices.ALL, "a/", "", 10);
+        reader.next();
+        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("store.db"));
+                var statement = connection.createStatement()) {
+            statement.executeUpdate("backup to " + copy);
+            client.append("b/1", 1, "w", "lost", "lost too");
+            new FeedReader(client.store(), Slices.ALL, "c/", "", 10).next();
+            statement.executeUpdate("restore from " + copy);
+        }
+        try (var other = open()) {
+            new StoreClient(other).append("a/1", 0, "w", "one", "two");
+        }
+        assertThat(reader.next().isLast()).isTrue();
+        assertThat(reader.revisions("a/1")).containsExactly(1L, 2L);
+    }
+
+    @Test
     void readers_of_a_type_miss_none_of_its_events_among_those_of_others() {
         var random = new Random(7);
         var types = List.of("a/", "b/", "c/");
