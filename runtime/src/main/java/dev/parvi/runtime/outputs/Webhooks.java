@@ -31,15 +31,24 @@ public final class Webhooks implements Connector {
         if (all.isEmpty()) return Optional.empty();
         var types = entities.stream().<EntityType<?, ?>>map(Entity::type).toList();
         var messages = new ExternalMessages(types, http);
-        // Some servers refuse the upgrade to HTTP/2 that the JDK would ask for.
-        var client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER)
-                .build();
+
         return Optional.of(new Senders(all.stream()
                 .<WebhookSender<?>>map(each -> new WebhookSender<>(
-                        ItemSettings.findType(types, each.entity(), each.at()), each, messages, client))
+                        ItemSettings.findType(types, each.entity(), each.at()), each, messages, client()))
                 .toList()));
+    }
+
+    /**
+     * Without an executor, the JDK passes each request through several threads, which triples its cost. With this one, the client's own thread handles the
+     * responses. Each webhook has its own client, so that a slow handshake delays no other.
+     */
+    private static HttpClient client() {
+        return HttpClient.newBuilder()
+                // Some servers refuse the upgrade to HTTP/2 that the JDK would ask for.
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .executor(Runnable::run)
+                .build();
     }
 
     private record Senders(List<WebhookSender<?>> all) implements Connection {
