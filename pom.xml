@@ -62,6 +62,7 @@
     <pekko.http.version>1.3.0</pekko.http.version>
     <!-- What tests compare us with: its last release. -->
     <pekko.persistence.cassandra.version>1.1.0</pekko.persistence.cassandra.version>
+    <pekko.persistence.jdbc.version>1.1.1</pekko.persistence.jdbc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <!-- Generated code refuses an older runtime, so this is not newer than the one that Spring Boot 4.2 imposes. -->
     <protobuf.version>4.36.1</protobuf.version>
@@ -336,6 +337,7 @@
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-cassandra_${scala.binary}</artifactId><version>${pekko.persistence.cassandra.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-jdbc_${scala.binary}</artifactId><version>${pekko.persistence.jdbc.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-tck_${scala.binary}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-testkit_${scala.binary}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-testkit_${scala.binary}</artifactId><version>${pekko.version}</version></dependency>

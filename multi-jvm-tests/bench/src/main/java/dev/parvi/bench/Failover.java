@@ -1,6 +1,7 @@
 package dev.parvi.bench;
 
 import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.ClusterStore;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Kills one of three nodes, and measures how long the others take to answer one command for each account. A third of the accounts has to move. */
 record Failover(AccountCluster cluster, int accounts) {
-    private static final int CLIENTS = PekkoBench.CONNECTIONS;
+    private static final int CLIENTS = ComparedCluster.CALLERS;
     private static final int ATTEMPT_MILLIS = 12_000;
     private static final Duration COMMAND_MAX = Duration.ofMinutes(3);
 
@@ -24,12 +25,10 @@ record Failover(AccountCluster cluster, int accounts) {
         try (var ring = CassandraServers.start(1, folder.resolve("ring"), System.out::println)) {
             for (var peer : List.of("parvi", "pekko+tags", "pekko+tags", "parvi")) {
                 var keyspace = "run" + report.measurements().size();
-                try (var cluster = new AccountCluster(folder.resolve(keyspace), ring, keyspace)) {
+                try (var cluster =
+                        new AccountCluster(folder.resolve(keyspace), new ClusterStore.Cassandra(ring, keyspace))) {
                     if (peer.equals("parvi")) cluster.startParvi(System.getProperty("java.class.path"));
-                    else {
-                        PekkoBench.createTables(ring, keyspace);
-                        cluster.startPekko(true);
-                    }
+                    else cluster.startPekko(true);
                     System.out.println("  " + report.add(new Failover(cluster, accounts).run("failover, " + peer)));
                 }
             }

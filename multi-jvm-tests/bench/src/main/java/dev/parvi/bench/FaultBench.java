@@ -1,6 +1,7 @@
 package dev.parvi.bench;
 
 import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.ClusterStore;
 import dev.parvi.bench.peers.PlainPekko;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.testkit.harness.ClientGroup;
@@ -71,14 +72,11 @@ final class FaultBench implements Callable<Integer> {
         var keyspace = (isParvi ? "parvi" : "pekko") + fault.ordinal();
         var launchers = new ArrayList<List<String>>();
         for (var node = 0; node < AccountCluster.NODES; node++) launchers.add(fault.launcherOf(node));
-        try (var cluster = new AccountCluster(folder.resolve(keyspace), ring, keyspace);
+        try (var cluster = new AccountCluster(folder.resolve(keyspace), new ClusterStore.Cassandra(ring, keyspace));
                 var firewall = new Firewall(ring.contactPoint().getPort())) {
             cluster.keepApart(launchers::get);
             if (isParvi) cluster.startParvi(System.getProperty("java.class.path"));
-            else {
-                PekkoBench.createTables(ring, keyspace);
-                cluster.startPekko(false);
-            }
+            else cluster.startPekko(false);
             var cells = observe(fault, isParvi, cluster, firewall);
             System.out.println("  " + keyspace + ", " + fault.title() + ": " + cells);
             return cells;

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BinaryOperator;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -35,6 +37,22 @@ record LoadGenerator(int clients, List<ProcessHandle> servers) {
         var before = processorTime(servers);
         var result = requests.run(clients, time);
         return new Turn(result, processorTime(servers).minus(before));
+    }
+
+    /** Like {@link #send}, with an equal share of the clients for each node, as behind a load balancer. */
+    Turn sendBalanced(List<Wrk> toEachNode, Duration time) {
+        var before = processorTime(servers);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var runs = toEachNode.stream()
+                    .map(each ->
+                            CompletableFuture.supplyAsync(() -> each.run(clients / toEachNode.size(), time), threads))
+                    .toList();
+            var result = runs.stream()
+                    .map(CompletableFuture::join)
+                    .reduce(Result::beside)
+                    .orElseThrow();
+            return new Turn(result, processorTime(servers).minus(before));
+        }
     }
 
     /** Sends deposits with the TypeScript client. Node.js starts for each turn, so the script first warms up for the length of a turn. The CPU time includes the warm-up. */
@@ -173,6 +191,18 @@ record LoadGenerator(int clients, List<ProcessHandle> servers) {
 
         private static Duration percentile(long[] sorted, long percent) {
             return Duration.ofNanos(sorted.length == 0 ? 0 : sorted[(int) ((sorted.length - 1) * percent / 100)]);
+        }
+
+        /** Adds the result of other clients at the same time. Percentiles cannot be added, so each is the higher of the two. */
+        private Result beside(Result other) {
+            BinaryOperator<Duration> longer = BinaryOperator.maxBy(Comparator.naturalOrder());
+            return new Result(
+                    requests + other.requests,
+                    longer.apply(time, other.time),
+                    longer.apply(p50, other.p50),
+                    longer.apply(p99, other.p99),
+                    longer.apply(max, other.max),
+                    failures + other.failures);
         }
 
         double rate() {

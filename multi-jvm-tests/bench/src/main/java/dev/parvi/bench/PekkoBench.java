@@ -1,17 +1,17 @@
 package dev.parvi.bench;
 
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
-import com.typesafe.config.ConfigFactory;
+import static dev.parvi.bench.SurveyTable.EARLIER;
+
+import dev.parvi.bench.ComparedCluster.Load;
 import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.AddedClass;
+import dev.parvi.bench.peers.ClusterStore;
 import dev.parvi.bench.peers.PlainPekko;
-import dev.parvi.client.ParviClient;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.postgres.PostgresServer;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,24 +25,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.persistence.cassandra.KeyspaceAndTableStatements;
-import org.apache.pekko.persistence.cassandra.PluginSettings;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Compares three nodes on Cassandra with the same libraries used by hand. All clusters stay warm, and are suspended between their turns. */
+/** Compares three nodes with the same libraries used by hand. All clusters stay warm, and are suspended between their turns. */
 @Command(
         name = "pekko",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Compares three nodes on Cassandra with plain Pekko.")
+        description = "Compares three nodes with plain Pekko.")
 final class PekkoBench implements Callable<Integer> {
-    static final int CONNECTIONS = 96;
 
-    private static final String PLUGIN = "pekko.persistence.cassandra";
-    private static final int ACCOUNTS = 1_000;
     private static final Duration LEAD = Duration.ofSeconds(1);
     private static final Duration TURN = Duration.ofSeconds(2);
 
@@ -52,6 +48,21 @@ final class PekkoBench implements Callable<Integer> {
     private static final Duration PROJECTED_TURN = Duration.ofSeconds(4);
     private static final String RATE = "per s";
     private static final String LATENCY = "p50 ms";
+    private static final String PARVI = ", parvi";
+    private static final String PEKKO = ", pekko";
+    private static final Duration WARM_TURN = Duration.ofSeconds(5);
+
+    /** No reading is stored after the first, and no alarm falls into the turn of another load. */
+    private static final List<String> SETTINGS =
+            List.of("--set=parvi.http.batches=on", "--set=sensors.period=1d", "--set=sensors.silence=2d");
+
+    enum Store {
+        POSTGRES,
+        CASSANDRA
+    }
+
+    @Parameters(defaultValue = "postgres", description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Store store = Store.POSTGRES;
 
     @Option(
             names = "--parvi",
@@ -60,10 +71,7 @@ final class PekkoBench implements Callable<Integer> {
             description = "The installation. Default: the clone's installation.")
     private Path parvi = Path.of("");
 
-    @Option(
-            names = "--earlier",
-            paramLabel = "DIR",
-            description = "Also an installation of another release, on the same server.")
+    @Option(names = "--earlier", paramLabel = "DIR", description = "Also an installation of another release.")
     private @Nullable Path earlier;
 
     @Option(
@@ -81,30 +89,15 @@ final class PekkoBench implements Callable<Integer> {
     @Option(
             names = "--failover",
             paramLabel = "ACCOUNTS",
-            description = "Measure only the loss of a node, with this many accounts.")
+            description = "Measure only the loss of a node, on Cassandra, with this many accounts.")
     private int failover;
 
     private final Rounds plain = new Rounds();
     private final Rounds projected = new Rounds();
     private final Map<String, List<Long>> delays = new HashMap<>();
-    private final Map<String, Cluster> peers = new LinkedHashMap<>();
+
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private Path folder = Path.of("");
-
-    /** @param balanced one client for each node, as behind a load balancer */
-    private record Cluster(
-            AccountCluster cluster,
-            List<ProcessHandle> servers,
-            List<ParviClient> balanced,
-            List<ParviClient> routing) {
-        LoadGenerator load(int clients) {
-            return new LoadGenerator(clients, servers);
-        }
-
-        Deposits deposits(boolean routes, String prefix, int accounts) {
-            return new Deposits(routes ? routing : balanced, prefix, accounts);
-        }
-    }
 
     @Override
     public Integer call() throws Exception {
@@ -120,16 +113,21 @@ final class PekkoBench implements Callable<Integer> {
     }
 
     private void compare() throws IOException, InterruptedException {
-        var ring = server();
-        start("parvi", ring, parvi);
-        start("projecting", ring, parvi);
-        start("pekko", ring, null);
-        if (earlier != null) start("earlier", ring, earlier);
-        for (var name : peers.keySet()) if (!name.equals("projecting")) addLoads(name);
-        plain.add("untagged, pekko", () -> turn("pekko", CONNECTIONS, false, PlainPekko.UNTAGGED, ACCOUNTS));
-        addProjected("routed, projecting", "projecting", true);
-        addProjected("balanced, projecting", "projecting", false);
-        addProjected("balanced, pekko", "pekko", false);
+        var stores = stores();
+        addParvi(start("parvi", stores, nodes -> {
+            var options = new ArrayList<>(SETTINGS);
+            options.add(AddedClass.TWIN.option(folder));
+            nodes.startInstalled(parvi, options);
+        }));
+        addPekko(start("pekko", stores, nodes -> nodes.startPekko(true)));
+        var other = earlier;
+        if (other != null) addEarlier(start("earlier", stores, nodes -> nodes.startInstalled(other, List.of())));
+        if (store == Store.CASSANDRA)
+            addProjecting(start("projecting", stores, nodes -> {
+                var options = new ArrayList<>(SETTINGS);
+                options.add(AddedClass.PROJECTION.option(folder));
+                nodes.startInstalled(parvi, options);
+            }));
         plain.run(count);
         projected.run((count + 1) / 2);
         var report = new Report();
@@ -140,158 +138,152 @@ final class PekkoBench implements Callable<Integer> {
         projected.requireNoFailure();
     }
 
-    private CassandraServers server() {
+    /** Returns a new store for the name of each cluster. */
+    private Function<String, ClusterStore> stores() {
+        if (store == Store.POSTGRES)
+            return name -> {
+                var server = PostgresServer.startNew();
+                opened.push(server);
+                return new ClusterStore.Postgres(server);
+            };
         var compiled = CassandraOptions.standard()
                 .withCommitLogSync(CommitLogSync.GROUP)
                 .withHeapMegabytes(2_048)
                 .withEnvironment(1, Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4 -da"));
         var ring = CassandraServers.start(1, folder.resolve("ring"), compiled, System.err::println);
         opened.push(ring);
-        return ring;
+        return name -> new ClusterStore.Cassandra(ring, name);
     }
 
-    /** @param installation null for plain Pekko */
-    private void start(String name, CassandraServers ring, @Nullable Path installation)
+    private interface Start {
+        void run(AccountCluster nodes) throws IOException, InterruptedException;
+    }
+
+    private ComparedCluster start(String name, Function<String, ClusterStore> stores, Start start)
             throws IOException, InterruptedException {
         System.err.println(name + ": starting and warming up");
-        var cluster = new AccountCluster(folder.resolve(name), ring, name);
+        var nodes = new AccountCluster(folder.resolve(name), stores.apply(name));
+        opened.push(nodes);
+        nodes.takeTurns();
+        start.run(nodes);
+        var cluster = new ComparedCluster(nodes);
         opened.push(cluster);
-        cluster.takeTurns();
-        if (installation == null) {
-            createTables(ring, name);
-            cluster.startPekko(true);
-        } else cluster.startInstalled(installation, name.equals("projecting"));
-        var urls = cluster.urls().stream().map(URI::create).toList();
-        var servers = new ArrayList<>(cluster.nodes());
-        servers.add(ProcessHandle.of(ring.nodes().get(0).pid()).orElseThrow());
-        var balanced = urls.stream().map(ParviClient::connect).toList();
-        var routing = installation == null ? balanced : List.of(ParviClient.connect(urls.toArray(URI[]::new)));
-        var peer = new Cluster(cluster, servers, balanced, routing);
-        peers.put(name, peer);
-        // Pekko projects only the accounts with this prefix, and has one cluster for all loads.
-        var prefixes = List.of(
-                name.equals("projecting") ? PlainPekko.PROJECTED : "a",
-                name.equals("parvi") || name.equals("earlier") ? "a" : PlainPekko.PROJECTED);
-        for (var n = 0; n < warmSeconds; n += 10) {
-            var turn = peer.load(CONNECTIONS)
-                    .repeat(peer.deposits(n % 20 == 10, prefixes.get(n / 20 % 2), ACCOUNTS), Duration.ofSeconds(10));
+        return cluster;
+    }
+
+    private void addParvi(ComparedCluster cluster) {
+        var loads = allLoads(cluster, PARVI);
+        loads.put("routed" + PARVI, cluster.javaDeposits(true, "a"));
+        add(cluster, loads);
+    }
+
+    /** Pekko projects only the accounts with a prefix, so it needs no second cluster. */
+    private void addPekko(ComparedCluster cluster) {
+        var loads = allLoads(cluster, PEKKO);
+        loads.put("untagged" + PEKKO, cluster.deposits(PlainPekko.UNTAGGED));
+        if (store == Store.CASSANDRA) {
+            var projecting = cluster.deposits(PlainPekko.PROJECTED);
+            var _ = projecting.apply(Duration.ofSeconds(warmSeconds / 8 + 1));
+            addProjected("commands" + PEKKO, cluster, projecting);
+        }
+        add(cluster, loads);
+    }
+
+    private void addEarlier(ComparedCluster cluster) {
+        var loads = wrkLoads(cluster, EARLIER);
+        loads.put("routed" + EARLIER, cluster.javaDeposits(true, "a"));
+        add(cluster, loads);
+    }
+
+    private void addProjecting(ComparedCluster cluster) {
+        var load = cluster.deposits("a");
+        warmUp(cluster, Map.of("projecting", load));
+        addProjected("commands" + PARVI, cluster, load);
+    }
+
+    private static Map<String, Load> wrkLoads(ComparedCluster cluster, String peer) {
+        var loads = new LinkedHashMap<String, Load>();
+        loads.put("commands" + peer, cluster.deposits("a"));
+        loads.put("new entities" + peer, cluster.newEntities());
+        loads.put("one client" + peer, cluster.oneClient());
+        return loads;
+    }
+
+    private static Map<String, Load> allLoads(ComparedCluster cluster, String peer) {
+        var loads = wrkLoads(cluster, peer);
+        loads.put("twins" + peer, cluster.twins());
+        loads.put("combined" + peer, cluster.javaDeposits(false, "a"));
+        loads.put("readings" + peer, cluster.readings());
+        return loads;
+    }
+
+    private void add(ComparedCluster cluster, Map<String, Load> loads) {
+        warmUp(cluster, loads);
+        loads.forEach((name, load) -> plain.add(name, () -> {
+            cluster.nodes().resume();
+            var _ = load.apply(LEAD);
+            var turn = load.apply(TURN);
+            cluster.nodes().suspend();
+            return turn;
+        }));
+    }
+
+    /** Leaves the cluster suspended. */
+    private void warmUp(ComparedCluster cluster, Map<String, Load> loads) {
+        var names = List.copyOf(loads.keySet());
+        for (var n = 0; n * WARM_TURN.toSeconds() < warmSeconds; n++) {
+            var name = names.get(n % names.size());
+            var turn = Objects.requireNonNull(loads.get(name)).apply(WARM_TURN);
             System.err.printf(
                     Locale.ROOT,
-                    "%s, second %d: %.0f per s%n",
+                    "second %d, %s: %.0f per s%n",
+                    n * WARM_TURN.toSeconds(),
                     name,
-                    n,
                     turn.result().rate());
         }
-        if (installation == null)
-            peer.load(CONNECTIONS).repeat(peer.deposits(false, PlainPekko.UNTAGGED, ACCOUNTS), Duration.ofSeconds(5));
-        cluster.awaitProjection();
-        cluster.suspend();
+        cluster.nodes().awaitProjection();
+        cluster.nodes().suspend();
     }
 
-    private void addLoads(String peer) {
-        if (!peer.equals("pekko")) plain.add("routed, " + peer, () -> turn(peer, CONNECTIONS, true, "a", ACCOUNTS));
-        plain.add("balanced, " + peer, () -> turn(peer, CONNECTIONS, false, "a", ACCOUNTS));
-        plain.add("one client, " + peer, () -> turn(peer, 1, false, "a", ACCOUNTS));
-        plain.add("new entities, " + peer, () -> turn(peer, CONNECTIONS, false, "e", Integer.MAX_VALUE));
-    }
-
-    private void addProjected(String name, String peer, boolean routes) {
-        var cluster = peer(peer).cluster();
+    private void addProjected(String name, ComparedCluster cluster, Load load) {
+        var nodes = cluster.nodes();
         projected.add(name, () -> {
-            var deposits = peer(peer).deposits(routes, PlainPekko.PROJECTED, ACCOUNTS);
-            cluster.resume();
-            var before = cluster.projectionDelays().size();
-            var turn = peer(peer).load(CONNECTIONS).repeat(deposits, PROJECTED_LEAD, PROJECTED_TURN);
-            var all = cluster.awaitProjection();
-            cluster.suspend();
+            nodes.resume();
+            var before = nodes.projectionDelays().size();
+            var _ = load.apply(PROJECTED_LEAD);
+            var turn = load.apply(PROJECTED_TURN);
+            var all = nodes.awaitProjection();
+            nodes.suspend();
             delays.computeIfAbsent(name, first -> new ArrayList<>()).addAll(all.subList(before, all.size()));
             return turn;
         });
     }
 
-    private Turn turn(String name, int clients, boolean routes, String prefix, int accounts) {
-        var peer = peer(name);
-        peer.cluster().resume();
-        var turn = peer.load(clients).repeat(peer.deposits(routes, prefix, accounts), LEAD, TURN);
-        peer.cluster().suspend();
-        return turn;
-    }
-
-    private Cluster peer(String name) {
-        return Objects.requireNonNull(peers.get(name));
-    }
-
-    /** Creates the tables in advance, because the plugin does not wait long enough for them on a busy server. */
-    static void createTables(CassandraServers ring, String keyspace) {
-        try (var session = CqlSession.builder()
-                .addContactPoint(ring.contactPoint())
-                .withLocalDatacenter(ring.datacenter())
-                .withConfigLoader(DriverConfigLoader.programmaticBuilder()
-                        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
-                        .build())
-                .build()) {
-            schema(keyspace).forEach(session::execute);
-        }
-    }
-
-    private static List<String> schema(String keyspace) {
-        var config = ConfigFactory.parseMap(Map.of(
-                PLUGIN + ".journal.keyspace",
-                keyspace,
-                PLUGIN + ".snapshot.keyspace",
-                keyspace,
-                "pekko.loglevel",
-                "WARNING"));
-        var system = ActorSystem.create("tables", config.withFallback(ConfigFactory.load()));
-        try {
-            var plugin = new KeyspaceAndTableStatements(system, PLUGIN, PluginSettings.apply(system));
-            var statements = new ArrayList<String>();
-            statements.add(plugin.createJournalKeyspaceStatement());
-            statements.addAll(plugin.getCreateJournalTablesStatements());
-            statements.addAll(plugin.getCreateSnapshotTablesStatements());
-            statements.add("CREATE TABLE " + keyspace + ".offsets (tag text PRIMARY KEY, place timeuuid)");
-            return statements;
-        } finally {
-            system.terminate();
-        }
-    }
-
     private void printTable() {
-        System.out.println("| | Parvi | Pekko with tags | ratio |\n|---|--:|--:|--:|");
-        printRow("commands/s, clients that route", plain, "routed, parvi", "balanced, pekko", RATE);
-        printRow("commands/s, behind a load balancer", plain, "balanced, parvi", "balanced, pekko", RATE);
-        printRow("with a projection, clients that route", projected, "routed, projecting", "balanced, pekko", RATE);
-        printRow(
-                "with a projection, behind a load balancer",
-                projected,
-                "balanced, projecting",
-                "balanced, pekko",
-                RATE);
-        System.out.println("| median delay of that projection, ms | " + delay("balanced, projecting") + " | "
-                + delay("balanced, pekko") + " | |");
-        printRow("new entities/s", plain, "new entities, parvi", "new entities, pekko", RATE);
-        printRow("median ms, one client", plain, "one client, parvi", "one client, pekko", LATENCY);
-        System.out.println("| commands/s, if Pekko writes no tags | " + plain.median("balanced, parvi", RATE) + " | "
-                + plain.median("untagged, pekko", RATE) + " | "
-                + plain.ratio("balanced, parvi", "untagged, pekko", RATE) + " |");
-        System.out.println("delay of the projection with clients that route: " + delay("routed, projecting") + " ms");
-        if (earlier == null) return;
-        for (var load : List.of("routed", "balanced", "new entities"))
-            System.out.println(load + ", of the earlier release's rate: "
-                    + plain.ratio(load + ", parvi", load + ", earlier", RATE));
-        System.out.println("one client, of the earlier release's time: "
-                + plain.ratio("one client, parvi", "one client, earlier", LATENCY));
+        System.out.println("| | Parvi | Pekko | ratio |" + (earlier == null ? "" : " of the earlier release |"));
+        System.out.println("|---|--:|--:|--:|" + (earlier == null ? "" : "--:|"));
+        printRow("commands/s", plain, "commands", "commands", RATE);
+        printRow("commands/s, if Pekko writes no tags", plain, "commands", "untagged", RATE);
+        printRow("new entities/s", plain, "new entities", "new entities", RATE);
+        printRow("calls/s for twins", plain, "twins", "twins", RATE);
+        printRow("commands/s, Parvi's routing client", plain, "routed", "commands", RATE);
+        printRow("commands/s, both with combined calls", plain, "combined", "combined", RATE);
+        printRow("readings/s in batches, not stored", plain, "readings", "readings", RATE);
+        printRow("median ms, one client", plain, "one client", "one client", LATENCY);
+        if (store != Store.CASSANDRA) return;
+        printRow("commands/s with a projection", projected, "commands", "commands", RATE);
+        System.out.println("| median delay of that projection, ms | " + delay("commands" + PARVI) + " | "
+                + delay("commands" + PEKKO) + " | |");
     }
 
-    private static void printRow(String title, Rounds rounds, String own, String other, String figure) {
-        System.out.println("| "
-                + String.join(
-                        " | ",
-                        title,
-                        rounds.median(own, figure),
-                        rounds.median(other, figure),
-                        rounds.ratio(own, other, figure))
-                + " |");
+    private void printRow(String title, Rounds rounds, String own, String other, String figure) {
+        var cells = new ArrayList<>(List.of(
+                title,
+                rounds.median(own + PARVI, figure),
+                rounds.median(other + PEKKO, figure),
+                rounds.ratio(own + PARVI, other + PEKKO, figure)));
+        if (earlier != null) cells.add(rounds.ratio(own + PARVI, own + EARLIER, figure));
+        System.out.println("| " + String.join(" | ", cells) + " |");
     }
 
     private String delay(String name) {

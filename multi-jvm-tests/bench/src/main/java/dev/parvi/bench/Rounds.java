@@ -38,7 +38,7 @@ final class Rounds {
                 var turn = Objects.requireNonNull(loads.get(name)).get();
                 System.err.printf(
                         Locale.ROOT,
-                        "round %d of %d, %s: %.0f per s%n",
+                        "round %d of %d, %s: %.1f per s%n",
                         round,
                         rounds,
                         name,

@@ -6,12 +6,14 @@ import dev.parvi.bench.Installation.Node;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.bench.peers.Processes;
 import dev.parvi.client.ParviClient;
+import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Times the features of one node on SQLite through their interfaces, with a small and a large input, beside a floor. */
+/** Times the features of one node through their interfaces, with a small and a large input, beside a floor. */
 @Command(
         name = "survey",
         mixinStandardHelpOptions = true,
@@ -31,10 +33,13 @@ import picocli.CommandLine.Parameters;
 final class Survey implements Callable<Integer> {
     enum Part {
         HTTP,
+        GRPC,
         JAVA,
         TYPESCRIPT,
         SECURITY,
         LISTS,
+        STREAMS,
+        TIMERS,
         PROGRAMS,
         BACKLOGS,
         ENTITIES
@@ -64,6 +69,9 @@ final class Survey implements Callable<Integer> {
             description = "Also another release: its installation, and its built clone for the clients.")
     private Path @Nullable [] earlier;
 
+    @Option(names = "--store", description = "postgres or cassandra, for the parts before programs. Default: SQLite.")
+    private @Nullable String store;
+
     @Option(names = "--seconds", defaultValue = "2", description = "Seconds for a turn (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
@@ -86,6 +94,7 @@ final class Survey implements Callable<Integer> {
     private final Map<String, Installation> releases = new LinkedHashMap<>();
 
     private final Deque<Node> nodes = new ArrayDeque<>();
+    private final Deque<StartedStore> stores = new ArrayDeque<>();
 
     @Override
     public Integer call() throws Exception {
@@ -115,18 +124,32 @@ final class Survey implements Callable<Integer> {
 
     private void measureCalls(Installation parvi) throws IOException, ReflectiveOperationException {
         var table = new SurveyTable();
-        var node = warm(parvi.start("calls", "--set=parvi.http.echo-route=on"), List.of());
+        var grpcPort = TestNode.freePort();
+        var node = warm(
+                start(
+                        parvi,
+                        "calls",
+                        List.of("--set=parvi.http.echo-route=on", "--set=parvi.http.grpc-port=" + grpcPort)),
+                List.of());
+        var events = new SurveyedEvents(table, keys, Duration.ofSeconds(seconds));
         var calls = new SurveyedCalls(table, parvi, node, keys, Duration.ofSeconds(seconds));
-        try (var client = ParviClient.connect(URI.create(node.url()))) {
+        try (var client = ParviClient.connect(URI.create(node.url()));
+                var grpc = GrpcDeposits.to(grpcPort, keys)) {
             calls.addFloors();
             if (parts.contains(Part.HTTP)) calls.addHttp();
+            if (parts.contains(Part.GRPC)) calls.addGrpc(grpc);
             if (parts.contains(Part.JAVA)) calls.addJava(client);
             if (parts.contains(Part.TYPESCRIPT)) calls.addTypeScript(clone, node, "");
             if (parts.contains(Part.SECURITY)) addSignedIn(parvi, calls);
             if (parts.contains(Part.LISTS)) calls.addLists();
+            if (parts.contains(Part.STREAMS)) events.addStreams(node, client);
+            if (parts.contains(Part.TIMERS)) {
+                var timed = warm(start(parvi, "timers", SurveyedEvents.QUICK_ALARMS), List.of());
+                events.addTimers(timed, ParviClient.connect(URI.create(timed.url())));
+            }
             var other = releases.get(EARLIER);
             if (other != null && earlier != null) {
-                var old = warm(other.start("calls"), List.of());
+                var old = warm(start(other, "calls", List.of()), List.of());
                 if (parts.contains(Part.JAVA)) calls.addEarlierJava(earlier[1], other, old);
                 if (parts.contains(Part.TYPESCRIPT)) calls.addTypeScript(earlier[1], old, EARLIER);
             }
@@ -141,13 +164,25 @@ final class Survey implements Callable<Integer> {
                 .lines()
                 .map(line -> line.split(": +", 2)[1])
                 .toList();
-        var secure = parvi.start(
+        var secure = start(
+                parvi,
                 "secure",
-                "--set=parvi.http.tls.folder=" + parvi.folder().resolve("data/certificates/node"),
-                "--set=parvi.security.clients=signed-in",
-                "--set=parvi.security.tokens="
-                        + Files.writeString(parvi.folder().resolve("tokens"), values.get(1)));
+                List.of(
+                        "--set=parvi.http.tls.folder=" + parvi.folder().resolve("data/certificates/node"),
+                        "--set=parvi.security.clients=signed-in",
+                        "--set=parvi.security.tokens="
+                                + Files.writeString(parvi.folder().resolve("tokens"), values.get(1))));
         calls.addSignedIn(warm(secure, List.of("Authorization: Bearer " + values.get(0))), values.get(0));
+    }
+
+    /** Each node gets a server of its own. */
+    private Node start(Installation release, String data, List<String> options) {
+        var all = new ArrayList<>(options);
+        if (store != null) {
+            stores.push(StartedStore.of(store, release.folder().resolve(data + "-store")));
+            stores.element().settings().forEach(setting -> all.add("--set=" + setting));
+        }
+        return release.start(data, all.toArray(String[]::new));
     }
 
     private Node warm(Node node, List<String> headers) {
@@ -188,12 +223,14 @@ final class Survey implements Callable<Integer> {
     private void measureBacklogs() {
         var copies = new SurveyTable();
         var webhooks = new SurveyTable();
-        for (int events : List.of(keys, 100 * keys))
+        for (int events : List.of(10 * keys, 100 * keys))
             releases.forEach((suffix, release) -> {
                 var backlogs = new SurveyedBacklogs(release, keys, events);
                 var data = backlogs.fill();
                 if (suffix.isEmpty()) backlogs.addCopies(copies, data);
-                webhooks.add("webhook, backlog of " + events + suffix, "", () -> backlogs.webhook(data));
+                var floor = "consumer, backlog of " + events;
+                webhooks.add(floor + suffix, "", () -> backlogs.consumer(data));
+                webhooks.add("webhook, backlog of " + events + suffix, floor, () -> backlogs.webhook(data));
             });
         webhooks.printColdRates((rounds + 1) / 2);
         copies.printTimes((rounds + 1) / 2);
@@ -212,5 +249,6 @@ final class Survey implements Callable<Integer> {
 
     private void stopNodes() {
         while (!nodes.isEmpty()) nodes.pop().close();
+        while (!stores.isEmpty()) stores.pop().close();
     }
 }

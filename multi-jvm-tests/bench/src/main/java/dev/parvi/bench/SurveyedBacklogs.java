@@ -2,6 +2,8 @@ package dev.parvi.bench;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.parvi.bench.Installation.Node;
+import dev.parvi.bench.peers.AddedClass;
+import dev.parvi.bench.peers.DepositCount;
 import dev.parvi.client.ParviClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,10 +17,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /** The work of the {@link Survey} on a whole store, which needs a node or a command of its own for each turn. */
 record SurveyedBacklogs(Installation parvi, int accounts, int events) {
-    private static final Duration WEBHOOK_MAX = Duration.ofSeconds(20);
+    private static final Duration TURN_MAX = Duration.ofSeconds(45);
 
     /** Returns the name of a data folder with this many deposits. */
     String fill() {
@@ -57,7 +60,7 @@ record SurveyedBacklogs(Installation parvi, int accounts, int events) {
                         "backup", "--once", "--to", "backup-" + System.nanoTime(), "--data", copy(data))));
     }
 
-    /** Starts a node with a new webhook, and measures from its first request until it has sent all events, or the time is over. */
+    /** Starts a node with a new webhook, and measures from its first answer until it has sent all events, or the time is over. */
     Turn webhook(String data) {
         var received = new AtomicLong();
         try {
@@ -72,11 +75,25 @@ record SurveyedBacklogs(Installation parvi, int accounts, int events) {
             receiver.start();
             try (var node = parvi.start(
                     copy(data), "--config=" + settings(receiver.getAddress().getPort()))) {
-                awaitCount(received, 1, Duration.ofMinutes(2));
-                return measure(node, received);
+                return measure(node, received::get);
             } finally {
                 receiver.stop(0);
             }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Like {@link #webhook}, for a consumer that only counts. */
+    Turn consumer(String data) {
+        try (var node = parvi.start(
+                copy(data),
+                "--entities=" + parvi.home().resolve("samples"),
+                AddedClass.PROJECTION.option(parvi.folder()))) {
+            return measure(
+                    node,
+                    () -> (long) DepositCount.STEP
+                            * DepositCount.delaysIn(node.processes()).size());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -91,20 +108,14 @@ record SurveyedBacklogs(Installation parvi, int accounts, int events) {
                         + secret + "\"}]");
     }
 
-    private Turn measure(Node node, AtomicLong received) {
-        var first = received.get();
+    private Turn measure(Node node, LongSupplier received) {
         var begun = System.nanoTime();
         var before = LoadGenerator.processorTime(node.processes().programs());
-        awaitCount(received, events, WEBHOOK_MAX);
+        while (received.getAsLong() < events && System.nanoTime() - begun < TURN_MAX.toNanos())
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         return Turn.ofOnce(
-                Math.max(1, received.get() - first),
+                Math.max(1, received.getAsLong()),
                 Duration.ofNanos(System.nanoTime() - begun),
                 LoadGenerator.processorTime(node.processes().programs()).minus(before));
-    }
-
-    private static void awaitCount(AtomicLong count, long wanted, Duration atMost) {
-        var begun = System.nanoTime();
-        while (count.get() < wanted && System.nanoTime() - begun < atMost.toNanos())
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
     }
 }

@@ -2,15 +2,12 @@ package dev.parvi.bench;
 
 import static dev.parvi.bench.SurveyTable.EARLIER;
 
-import com.google.protobuf.Empty;
-import com.google.protobuf.util.Timestamps;
 import dev.parvi.bench.Installation.Node;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.client.Command;
 import dev.parvi.client.ParviClient;
 import dev.parvi.samples.bank.Balance;
 import dev.parvi.samples.bank.DepositRequest;
-import dev.parvi.samples.sensors.Reading;
 import dev.parvi.samples.wires.WireRequest;
 import dev.parvi.samples.wires.WireResult;
 import dev.parvi.testkit.TestNode;
@@ -67,6 +64,11 @@ record SurveyedCalls(SurveyTable table, Installation parvi, Node node, int keys,
                 wrk(node, 64, connect, 1, List.of("Idempotency-Key: {new}", "parvi-id: w0000001")));
     }
 
+    void addGrpc(GrpcDeposits deposits) {
+        for (int callers : CALLERS)
+            table.add(command("gRPC", callers), command("wrk", callers), java(node, callers, deposits));
+    }
+
     /** @param secure has TLS, and accepts the token */
     void addSignedIn(Node secure, String token) {
         for (int callers : CALLERS)
@@ -87,15 +89,7 @@ record SurveyedCalls(SurveyTable table, Installation parvi, Node node, int keys,
             table.add(command("Java", callers), command("wrk", Math.min(callers, 64)), java(node, callers, deposits));
         IntFunction<Command<?>> deposit =
                 key -> client.command("account", "a" + key, "deposit", ONE, Balance.getDefaultInstance());
-        IntFunction<Command<?>> note = key -> client.command(
-                "sensor",
-                "s" + key,
-                "report",
-                Reading.newBuilder()
-                        .setCelsius(4)
-                        .setTime(Timestamps.fromMillis(System.currentTimeMillis()))
-                        .build(),
-                Empty.getDefaultInstance());
+        IntFunction<Command<?>> note = key -> Notes.of(client, key);
         table.add(
                 "note, Java, c=1",
                 "query, wrk, c=1",
@@ -139,14 +133,7 @@ record SurveyedCalls(SurveyTable table, Installation parvi, Node node, int keys,
     }
 
     private Supplier<Turn> batches(ParviClient client, int size, IntFunction<Command<?>> call) {
-        var load = java(node, 1, caller -> {
-            var batch = client.batch();
-            for (var n = 0; n < size; n++) {
-                var _ = batch.add(call.apply(anyKey()));
-            }
-            var failures = batch.send();
-            if (!failures.isEmpty()) throw failures.getFirst();
-        });
+        var load = java(node, 1, caller -> Notes.sendBatch(client, size, () -> call.apply(anyKey())));
         return () -> load.get().times(size);
     }
 

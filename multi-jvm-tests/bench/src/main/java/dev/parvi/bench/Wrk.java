@@ -16,13 +16,20 @@ import java.util.regex.Pattern;
 /**
  * The requests that {@link LoadGenerator} sends with {@code wrk}.
  *
+ * @param requests are sent in turn
  * @param keys the number of entities; 0 uses a new entity for each request
  * @param prefix the prefix of their ids
- * @param headers of each request, in the form {@code name: value}; the value {@code {new}} stands for a new random one each time
+ * @param headers of each request, in the form {@code name: value}; the value {@code {new}} stands for a new random one each time, and is
+ *     left out of a {@code GET}
  */
-record Wrk(String url, PeerRequest request, int keys, String prefix, List<String> headers) {
+record Wrk(String url, List<PeerRequest> requests, int keys, String prefix, List<String> headers) {
+    private static final int CONNECTIONS_OF_THREAD = 32;
     private static final Pattern RESULT = Pattern.compile(
             "RESULT requests=(\\d+) micros=(\\d+) p50=(\\d+) p99=(\\d+) max=(\\d+) status=(\\d+) socket=(\\d+)");
+
+    Wrk(String url, PeerRequest request, int keys, String prefix, List<String> headers) {
+        this(url, List.of(request), keys, prefix, headers);
+    }
 
     /** Returns requests without additional headers. */
     static Wrk of(String url, Kind kind, int keys, String prefix) {
@@ -60,7 +67,7 @@ record Wrk(String url, PeerRequest request, int keys, String prefix, List<String
     }
 
     private List<String> command(int connections, Duration duration, Path script) {
-        var threads = Math.min(connections, 2);
+        var threads = Math.ceilDiv(connections, CONNECTIONS_OF_THREAD);
         var command = new ArrayList<>(List.of("wrk"));
         headers.forEach(header -> command.addAll(List.of("-H", header)));
         command.addAll(List.of(
@@ -74,11 +81,9 @@ record Wrk(String url, PeerRequest request, int keys, String prefix, List<String
                 script.toString(),
                 url,
                 "--",
-                request.method(),
-                request.path(),
-                request.body(),
                 Integer.toString(keys),
                 prefix));
+        requests.forEach(request -> command.addAll(List.of(request.method(), request.path(), request.body())));
         return command;
     }
 

@@ -2,29 +2,23 @@ package dev.parvi.bench.peers;
 
 import dev.parvi.bench.meters.Meters;
 import dev.parvi.entity.Entity;
-import dev.parvi.entity.EventConsumer;
-import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.TestNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes with accounts on Cassandra, either Parvi with all its samples or {@link PlainPekko}. All JVMs have the same options. */
+/** Three nodes with accounts, either Parvi with all its samples or {@link PlainPekko}. All JVMs have the same options. */
 public final class AccountCluster implements AutoCloseable {
     public static final int NODES = 3;
 
@@ -45,17 +39,15 @@ public final class AccountCluster implements AutoCloseable {
             "-Dpekko.persistence.cassandra.query.refresh-interval=500ms");
 
     private final Processes processes;
-    private final CassandraServers ring;
-    private final String keyspace;
+    private final ClusterStore store;
     private final List<Integer> ports = freePorts();
     private IntFunction<List<String>> launchers = node -> List.of();
     private boolean isApart;
     private boolean takesTurns;
 
-    public AccountCluster(Path folder, CassandraServers ring, String keyspace) throws IOException {
+    public AccountCluster(Path folder, ClusterStore store) throws IOException {
         this.processes = new Processes(Files.createDirectories(folder));
-        this.ring = ring;
-        this.keyspace = keyspace;
+        this.store = store;
     }
 
     /**
@@ -68,7 +60,7 @@ public final class AccountCluster implements AutoCloseable {
         isApart = true;
     }
 
-    /** Lets the nodes start apart and with both compilers, and with timeouts that allow {@link #suspend}. Pekko then runs its projection. */
+    /** Lets the nodes start apart and with both compilers, and with timeouts that allow {@link #suspend}. On Cassandra, Pekko then runs its projection. */
     public void takeTurns() {
         isApart = true;
         takesTurns = true;
@@ -107,20 +99,13 @@ public final class AccountCluster implements AutoCloseable {
     }
 
     /** Starts the nodes with the launcher and the samples of an installation. */
-    public void startInstalled(Path home, boolean projects) throws IOException, InterruptedException {
+    public void startInstalled(Path home, List<String> options) throws IOException, InterruptedException {
         var command = List.of(
                 "env",
                 "PARVI_JAVA_OPTS=" + Processes.JVM.get(0),
                 home.resolve("bin/parvi").toString());
-        startParvi(
-                node -> command,
-                projects
-                        ? List.of(
-                                "--entities",
-                                home.resolve("samples").toString(),
-                                "--entities",
-                                projection().toString())
-                        : List.of());
+        var samples = Stream.of("--entities=" + home.resolve("samples"));
+        startParvi(node -> command, Stream.concat(samples, options.stream()).toList());
     }
 
     private void startParvi(IntFunction<List<String>> command, List<String> options)
@@ -136,10 +121,9 @@ public final class AccountCluster implements AutoCloseable {
                     "" + management.get(n),
                     "--data",
                     processes.folder(isApart ? "data" + n : "data").toString(),
-                    "--store",
-                    "cassandra://" + address() + "/" + keyspace,
                     "--set=parvi.persistence.auto-migrate=on",
                     "--set=parvi.node.formation.nodes=" + NODES));
+            arguments.addAll(store.parviOptions());
             if (isApart) arguments.addAll(parviApart(n, management));
             if (takesTurns) PARVI_SUSPENDED.forEach(setting -> arguments.add("--set=" + setting));
             arguments.addAll(options);
@@ -188,32 +172,16 @@ public final class AccountCluster implements AutoCloseable {
         return processes.folder("greedy");
     }
 
-    private Path projection() throws IOException {
-        var name = DepositCount.class.getName().replace('.', '/') + ".class";
-        try (var jar = new JarOutputStream(
-                        Files.newOutputStream(processes.folder("projection").resolve("count.jar")));
-                var bytes = Objects.requireNonNull(DepositCount.class.getResourceAsStream("/" + name))) {
-            jar.putNextEntry(new JarEntry(name));
-            bytes.transferTo(jar);
-            jar.putNextEntry(new JarEntry("META-INF/services/" + EventConsumer.class.getName()));
-            jar.write(DepositCount.class.getName().getBytes(StandardCharsets.UTF_8));
-        }
-        return processes.folder("projection");
-    }
-
-    /** The keyspace must have the plugin's tables, and one for offsets. */
     public void startPekko(boolean tags) throws IOException, InterruptedException {
         var seed = TestNode.freePort();
+        var settings =
+                store.preparePekko(tags).stream().map(setting -> "-D" + setting).toList();
         for (var n = 0; n < NODES; n++) {
             var arguments = new ArrayList<>(List.of(
                     "-Dpekko.remote.artery.canonical.port=" + (n == 0 ? seed : 0),
                     "-Dpekko.cluster.seed-nodes.0=pekko://bank@127.0.0.1:" + seed,
                     "-Dpekko.cluster.min-nr-of-members=" + NODES,
-                    "-Dpekko.persistence.cassandra.journal.keyspace=" + keyspace,
-                    "-Dpekko.persistence.cassandra.snapshot.keyspace=" + keyspace,
-                    "-Dpekko.persistence.cassandra.events-by-tag.enabled=" + tags,
-                    "-Ddatastax-java-driver.basic.contact-points.0=" + address(),
-                    "-Ddatastax-java-driver.basic.load-balancing-policy.local-datacenter=" + ring.datacenter(),
+
                     // With two cores, the JDK would start a thread for each stage of a future.
                     "-Djava.util.concurrent.ForkJoinPool.common.parallelism="
                             + Math.max(2, Runtime.getRuntime().availableProcessors() - 1),
@@ -222,7 +190,8 @@ public final class AccountCluster implements AutoCloseable {
                     PlainPekko.class.getName(),
                     "" + ports.get(n),
                     tags ? "" + NODES : "0"));
-            if (takesTurns) arguments.add("" + n);
+            if (takesTurns && store instanceof ClusterStore.Cassandra) arguments.add("" + n);
+            arguments.addAll(0, settings);
             if (isApart) arguments.addAll(arguments.indexOf("-cp"), pekkoApart(n, seed));
             if (takesTurns) arguments.addAll(arguments.indexOf("-cp"), PEKKO_SUSPENDED);
             processes.start(java(n, arguments).toArray(String[]::new));
@@ -247,8 +216,9 @@ public final class AccountCluster implements AutoCloseable {
         return free;
     }
 
-    private String address() {
-        return ring.contactPoint().getHostString() + ":" + ring.contactPoint().getPort();
+    /** Returns the nodes and their database server. */
+    public List<ProcessHandle> servers() {
+        return Stream.concat(nodes().stream(), Stream.of(store.server())).toList();
     }
 
     public List<String> urls() {
@@ -261,13 +231,7 @@ public final class AccountCluster implements AutoCloseable {
 
     /** Returns the delays of every hundredth event of the projection so far, in milliseconds. */
     public List<Long> projectionDelays() {
-        try (var lines = Files.lines(processes.log())) {
-            return lines.filter(line -> line.matches(DepositCount.LINE + "\\d+"))
-                    .map(line -> Long.parseLong(line.substring(DepositCount.LINE.length())))
-                    .toList();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        return DepositCount.delaysIn(processes);
     }
 
     /** Waits until the projection has come to rest, and returns its {@link #projectionDelays}. */

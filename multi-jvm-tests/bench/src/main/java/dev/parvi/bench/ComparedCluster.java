@@ -1,0 +1,126 @@
+package dev.parvi.bench;
+
+import com.google.protobuf.Empty;
+import dev.parvi.bench.peers.AccountCluster;
+import dev.parvi.bench.peers.PeerRequest;
+import dev.parvi.bench.twins.TwinData;
+import dev.parvi.client.ParviClient;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+
+/** The loads of the {@link PekkoBench} on one cluster. Parvi and plain Pekko get the same requests, and Pekko ignores their idempotency keys. */
+final class ComparedCluster implements AutoCloseable {
+    static final int CALLERS = 96;
+
+    private static final int ACCOUNTS = 1_000;
+    private static final int TWINS = 15_000;
+    private static final int TWIN_BYTES = 550;
+    private static final int SENSORS = 10_000;
+    private static final int BATCH = 1_000;
+    private static final int GATEWAYS = 6;
+    private static final String TWIN = "t";
+    private static final List<String> NEW_KEY = Wrk.Kind.COMMAND.keyHeaders();
+
+    private final AccountCluster cluster;
+
+    /** One client for each node, as behind a load balancer. */
+    private final List<ParviClient> balanced;
+
+    private final ParviClient routing;
+    private final String twinData;
+
+    /** Runs for the given time. */
+    interface Load extends Function<Duration, Turn> {}
+
+    ComparedCluster(AccountCluster cluster) {
+        this.cluster = cluster;
+        var urls = cluster.urls().stream().map(URI::create).toList();
+        balanced = urls.stream().map(ParviClient::connect).toList();
+        routing = ParviClient.connect(urls.toArray(URI[]::new));
+        var random = new byte[TWIN_BYTES];
+        new Random(1).nextBytes(random);
+        twinData = Base64.getEncoder().encodeToString(random).substring(0, TWIN_BYTES);
+    }
+
+    AccountCluster nodes() {
+        return cluster;
+    }
+
+    Load deposits(String prefix) {
+        return time -> wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, ACCOUNTS, prefix, NEW_KEY), time);
+    }
+
+    Load newEntities() {
+        return time -> wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, 0, "e" + UUID.randomUUID(), NEW_KEY), time);
+    }
+
+    Load oneClient() {
+        return time ->
+                load(1).send(new Wrk(cluster.urls().getFirst(), PeerRequest.DEPOSIT, ACCOUNTS, "a", NEW_KEY), time);
+    }
+
+    /** Creates the twins, and returns a load with three queries for each command. */
+    Load twins() {
+        var data = TwinData.newBuilder().setData(twinData).build();
+        load(CALLERS)
+                .callEach(
+                        TWINS,
+                        n -> balanced(n)
+                                .command(
+                                        "twin",
+                                        TWIN + String.format(Locale.ROOT, "%07d", n + 1),
+                                        "update",
+                                        data,
+                                        Empty.getDefaultInstance())
+                                .send());
+        var query = new PeerRequest("GET", "/twin/{key}", "");
+        var update = new PeerRequest("POST", "/twin/{key}/update", "{\"data\": \"" + twinData + "\"}");
+        return time -> wrk(url -> new Wrk(url, List.of(query, query, query, update), TWINS, TWIN, NEW_KEY), time);
+    }
+
+    /** Sends deposits with the Java client, which combines its calls. */
+    Load javaDeposits(boolean routes, String prefix) {
+        var deposits = new Deposits(routes ? List.of(routing) : balanced, prefix, ACCOUNTS);
+        return time -> load(CALLERS).repeat(deposits, time);
+    }
+
+    /** Creates the sensors, whose first reading Parvi stores, and returns a load of further readings. */
+    Load readings() {
+        load(CALLERS).callEach(SENSORS, n -> Notes.of(balanced(n), n).send());
+        return time -> load(GATEWAYS)
+                .repeat(
+                        gateway -> Notes.sendBatch(
+                                balanced(gateway),
+                                BATCH,
+                                () -> Notes.of(
+                                        balanced(gateway),
+                                        ThreadLocalRandom.current().nextInt(SENSORS))),
+                        time)
+                .times(BATCH);
+    }
+
+    private ParviClient balanced(int caller) {
+        return balanced.get(caller % balanced.size());
+    }
+
+    private Turn wrk(Function<String, Wrk> toNode, Duration time) {
+        return load(CALLERS).sendBalanced(cluster.urls().stream().map(toNode).toList(), time);
+    }
+
+    private LoadGenerator load(int clients) {
+        return new LoadGenerator(clients, cluster.servers());
+    }
+
+    @Override
+    public void close() {
+        balanced.forEach(ParviClient::close);
+        routing.close();
+    }
+}
