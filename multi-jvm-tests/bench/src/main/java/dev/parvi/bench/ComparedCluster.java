@@ -4,6 +4,7 @@ import com.google.protobuf.Empty;
 import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.bench.twins.TwinData;
+import dev.parvi.client.ClientOptions;
 import dev.parvi.client.ParviClient;
 import java.net.URI;
 import java.time.Duration;
@@ -42,11 +43,16 @@ final class ComparedCluster implements AutoCloseable {
     ComparedCluster(AccountCluster cluster) {
         this.cluster = cluster;
         var urls = cluster.urls().stream().map(URI::create).toList();
-        balanced = urls.stream().map(ParviClient::connect).toList();
-        routing = ParviClient.connect(urls.toArray(URI[]::new));
+        balanced = urls.stream().map(ComparedCluster::connect).toList();
+        routing = connect(urls.toArray(URI[]::new));
         var random = new byte[TWIN_BYTES];
         new Random(1).nextBytes(random);
         twinData = Base64.getEncoder().encodeToString(random).substring(0, TWIN_BYTES);
+    }
+
+    /** The nodes do not warm up by themselves, so their first answers can take longer than a client waits by default. */
+    private static ParviClient connect(URI... nodes) {
+        return ParviClient.connect(ClientOptions.of(nodes).withTimeout(Duration.ofMinutes(2)));
     }
 
     AccountCluster nodes() {

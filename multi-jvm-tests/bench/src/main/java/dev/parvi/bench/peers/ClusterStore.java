@@ -110,7 +110,8 @@ public sealed interface ClusterStore {
         public List<String> preparePekko(boolean tags) throws IOException {
             try (var schema = Objects.requireNonNull(
                     Postgres.class.getResourceAsStream("/schema/postgres/postgres-create-schema.sql"))) {
-                own.execute(new String(schema.readAllBytes(), StandardCharsets.UTF_8));
+                for (var statement : new String(schema.readAllBytes(), StandardCharsets.UTF_8).split(";", -1))
+                    own.execute(statement);
             } catch (SQLException failure) {
                 throw new IOException("the tables of Pekko's plugin cannot be created", failure);
             }
