@@ -12,8 +12,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -87,6 +89,9 @@ record SurveyedEvents(SurveyTable table, int keys, Duration time) {
     /** Sends a call to each of some new entities, and waits for the second event of each. The planned delay does not count. */
     private static Turn due(Node node, String type, int count, IntFunction<Command<?>> call) {
         var events = messages(node, "/" + type + "/events?cursor=now");
+        // A reminder rounds its time down to a second, so the calls begin with one.
+        LockSupport.parkNanos(
+                Duration.ofSeconds(1).minusNanos(Instant.now().getNano()).toNanos());
         var before = LoadGenerator.processorTime(node.processes().programs());
         var begun = System.nanoTime();
         node.load(64).callEach(count, n -> call.apply(IDS.incrementAndGet()).send());
