@@ -37,8 +37,10 @@ final class ComparedCluster implements AutoCloseable {
     private final ParviClient routing;
     private final String twinData;
 
-    /** Runs for the given time. */
-    interface Load extends Function<Duration, Turn> {}
+    interface Load {
+        /** Measures the time after the lead. */
+        Turn run(Duration lead, Duration time);
+    }
 
     ComparedCluster(AccountCluster cluster) {
         this.cluster = cluster;
@@ -60,16 +62,16 @@ final class ComparedCluster implements AutoCloseable {
     }
 
     Load deposits(String prefix) {
-        return time -> wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, ACCOUNTS, prefix, NEW_KEY), time);
+        return wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, ACCOUNTS, prefix, NEW_KEY));
     }
 
     Load newEntities() {
-        return time -> wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, 0, "e" + UUID.randomUUID(), NEW_KEY), time);
+        return wrk(url -> new Wrk(url, PeerRequest.DEPOSIT, 0, "e" + UUID.randomUUID(), NEW_KEY));
     }
 
     Load oneClient() {
-        return time ->
-                load(1).send(new Wrk(cluster.urls().getFirst(), PeerRequest.DEPOSIT, ACCOUNTS, "a", NEW_KEY), time);
+        var requests = new Wrk(cluster.urls().getFirst(), PeerRequest.DEPOSIT, ACCOUNTS, "a", NEW_KEY);
+        return withLead(time -> load(1).send(requests, time));
     }
 
     /** Creates the twins, and returns a load with three queries for each command. */
@@ -88,19 +90,19 @@ final class ComparedCluster implements AutoCloseable {
                                 .send());
         var query = new PeerRequest("GET", "/twin/{key}", "");
         var update = new PeerRequest("POST", "/twin/{key}/update", "{\"data\": \"" + twinData + "\"}");
-        return time -> wrk(url -> new Wrk(url, List.of(query, query, query, update), TWINS, TWIN, NEW_KEY), time);
+        return wrk(url -> new Wrk(url, List.of(query, query, query, update), TWINS, TWIN, NEW_KEY));
     }
 
     /** Sends deposits with the Java client, which combines its calls. */
     Load javaDeposits(boolean routes, String prefix) {
         var deposits = new Deposits(routes ? List.of(routing) : balanced, prefix, ACCOUNTS);
-        return time -> load(CALLERS).repeat(deposits, time);
+        return (lead, time) -> load(CALLERS).repeat(deposits, lead, time);
     }
 
     /** Creates the sensors, whose first reading Parvi stores, and returns a load of further readings. */
     Load readings() {
         load(CALLERS).callEach(SENSORS, n -> Notes.of(balanced(n), n).send());
-        return time -> load(GATEWAYS)
+        return (lead, time) -> load(GATEWAYS)
                 .repeat(
                         gateway -> Notes.sendBatch(
                                 balanced(gateway),
@@ -108,6 +110,7 @@ final class ComparedCluster implements AutoCloseable {
                                 () -> Notes.of(
                                         balanced(gateway),
                                         ThreadLocalRandom.current().nextInt(SENSORS))),
+                        lead,
                         time)
                 .times(BATCH);
     }
@@ -116,8 +119,19 @@ final class ComparedCluster implements AutoCloseable {
         return balanced.get(caller % balanced.size());
     }
 
-    private Turn wrk(Function<String, Wrk> toNode, Duration time) {
-        return load(CALLERS).sendBalanced(cluster.urls().stream().map(toNode).toList(), time);
+    private Load wrk(Function<String, Wrk> toNode) {
+        return withLead(time ->
+                load(CALLERS).sendBalanced(cluster.urls().stream().map(toNode).toList(), time));
+    }
+
+    /** Wrk measures all its time, so the lead is a run of its own. */
+    private static Load withLead(Function<Duration, Turn> wrk) {
+        return (lead, time) -> {
+            if (lead.isPositive()) {
+                var _ = wrk.apply(lead);
+            }
+            return wrk.apply(time);
+        };
     }
 
     private LoadGenerator load(int clients) {

@@ -183,7 +183,7 @@ final class PekkoBench implements Callable<Integer> {
         loads.put("untagged" + PEKKO, cluster.deposits(PlainPekko.UNTAGGED));
         if (store == Store.CASSANDRA) {
             var projecting = cluster.deposits(PlainPekko.PROJECTED);
-            var _ = projecting.apply(Duration.ofSeconds(warmSeconds / 8 + 1));
+            var _ = projecting.run(Duration.ZERO, Duration.ofSeconds(warmSeconds / 3 + 1));
             addProjected("commands" + PEKKO, cluster, projecting);
         }
         add(cluster, loads);
@@ -221,8 +221,7 @@ final class PekkoBench implements Callable<Integer> {
         warmUp(cluster, loads);
         loads.forEach((name, load) -> plain.add(name, () -> {
             cluster.nodes().resume();
-            var _ = load.apply(LEAD);
-            var turn = load.apply(TURN);
+            var turn = load.run(LEAD, TURN);
             cluster.nodes().suspend();
             return turn;
         }));
@@ -233,7 +232,7 @@ final class PekkoBench implements Callable<Integer> {
         var names = List.copyOf(loads.keySet());
         for (var n = 0; n * WARM_TURN.toSeconds() < warmSeconds; n++) {
             var name = names.get(n % names.size());
-            var turn = Objects.requireNonNull(loads.get(name)).apply(WARM_TURN);
+            var turn = Objects.requireNonNull(loads.get(name)).run(Duration.ZERO, WARM_TURN);
             System.err.printf(
                     Locale.ROOT,
                     "second %d, %s: %.0f per s%n",
@@ -250,8 +249,7 @@ final class PekkoBench implements Callable<Integer> {
         projected.add(name, () -> {
             nodes.resume();
             var before = nodes.projectionDelays().size();
-            var _ = load.apply(PROJECTED_LEAD);
-            var turn = load.apply(PROJECTED_TURN);
+            var turn = load.run(PROJECTED_LEAD, PROJECTED_TURN);
             var all = nodes.awaitProjection();
             nodes.suspend();
             delays.computeIfAbsent(name, first -> new ArrayList<>()).addAll(all.subList(before, all.size()));
@@ -266,8 +264,9 @@ final class PekkoBench implements Callable<Integer> {
         printRow("commands/s, if Pekko writes no tags", plain, "commands", "untagged", RATE);
         printRow("new entities/s", plain, "new entities", "new entities", RATE);
         printRow("calls/s for twins", plain, "twins", "twins", RATE);
-        printRow("commands/s, Parvi's routing client", plain, "routed", "commands", RATE);
-        printRow("commands/s, both with combined calls", plain, "combined", "combined", RATE);
+        printRow("commands/s, Java client for both", plain, "combined", "combined", RATE);
+        printRow("the same, and Parvi's client routes", plain, "routed", "combined", RATE);
+        printRow("that client, and Pekko under wrk", plain, "routed", "commands", RATE);
         printRow("readings/s in batches, not stored", plain, "readings", "readings", RATE);
         printRow("median ms, one client", plain, "one client", "one client", LATENCY);
         if (store != Store.CASSANDRA) return;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes with accounts, either Parvi with all its samples or {@link PlainPekko}. All JVMs have the same options. */
+/** Three nodes with accounts, either Parvi with all its samples or {@link PlainPekko}. All JVMs have the same options, but an installation may add its cache of classes. */
 public final class AccountCluster implements AutoCloseable {
     public static final int NODES = 3;
 
