@@ -168,6 +168,37 @@ final class BatchIT {
     }
 
     @Test
+    void a_slow_entity_does_not_keep_the_room_of_outcomes_that_were_sent() throws Exception {
+        try (var server = new TestHttpServer(
+                ON + "parvi.http { attempt-timeout = 50s, request-timeout = 60s, answers-bytes-max = 100KiB }")) {
+            server.entities.nextDeliveries(Delivery.HELD);
+            var calls =
+                    IntStream.range(0, 60).mapToObj(n -> deposit("room" + n, 1)).toList();
+            var lines = server.http
+                    .send(request(server, bodyOf(calls).getBytes(UTF_8)).build(), BodyHandlers.ofLines())
+                    .body()
+                    .iterator();
+            for (var n = 0; n < calls.size(); n++) lines.next();
+
+            assertThat(statuses(send(server, calls.subList(1, calls.size())))).containsOnly(200);
+            server.entities.release();
+            assertThat(lines.next()).startsWith("{\"index\":0,");
+        }
+    }
+
+    @Test
+    void a_key_with_spaces_around_it_is_the_same_as_in_a_header() {
+        var call = "{'rpc':'wallet/deposit','id':'spaced','request':{'amount':1},'key':' k '}";
+        assertThat(statuses(send(shared, List.of(call, call.replace(" k ", " ")))))
+                .containsExactly(200, 400);
+
+        var alone = shared.post("/wallet/spaced/deposit", "{\"amount\":1}", "Idempotency-Key", " k ");
+
+        assertThat(alone.headers().firstValue("Idempotency-Replayed")).isPresent();
+        assertThat(shared.entities.head("spaced")).isOne();
+    }
+
+    @Test
     void calls_wait_behind_their_own_batch_while_it_makes_progress() {
         try (var server = new TestHttpServer(ON
                         + "parvi.http { requests-max = 1, requests-min = 1, queue-wait = 2s, request-timeout = 60s }");

@@ -262,7 +262,7 @@ final class NodeStarter {
             return new ClientAccess(server.join(), local);
         } catch (IllegalArgumentException invalid) {
             throw StartFailure.of(
-                    StartFailure.Exit.FAULT,
+                    StartFailure.Exit.USAGE,
                     "The entities cannot be served: " + NodeSettings.sentence(invalid.getMessage()));
         }
     }

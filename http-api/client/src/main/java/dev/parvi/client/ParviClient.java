@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SynchronousQueue;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * typed methods and are cheap to create. Idle threads of the client end automatically.
  */
 public final class ParviClient implements AutoCloseable {
+    private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|\\[.*");
+
     /** An attempt gets half of the timeout, and the end of Cassandra's feed can take twelve seconds. */
     private static final Duration FEED_WAIT = Duration.ofSeconds(30);
 
@@ -390,7 +394,7 @@ public final class ParviClient implements AutoCloseable {
     <T> T exchangeHere(HttpRequest.Builder request, Duration time, ResponseReader<T> reader)
             throws IOException, TimeoutException, InterruptedException {
         var endNanos = System.nanoTime() + time.toNanos();
-        var response = http.send(request.timeout(time).build(), BodyHandlers.ofInputStream());
+        var response = headOf(request.timeout(time).build(), time);
         // The time limit of a request ends with the head of its response.
         var read = new CompletableFuture<Void>()
                 .completeOnTimeout(null, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -402,6 +406,22 @@ public final class ParviClient implements AutoCloseable {
             throw failure;
         } finally {
             read.complete(null);
+        }
+    }
+
+    /** The JDK looks up a host name on the thread that sends, and without a time limit. So only a request to an address is sent on this thread. */
+    private HttpResponse<InputStream> headOf(HttpRequest request, Duration time)
+            throws IOException, TimeoutException, InterruptedException {
+        if (ADDRESS.matcher(request.uri().getHost()).matches()) return http.send(request, BodyHandlers.ofInputStream());
+        var response = http.sendAsync(request, BodyHandlers.ofInputStream());
+        try {
+            return response.get(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failure) {
+            throw failure.getCause() instanceof IOException known ? known : new IOException(failure.getCause());
+        } catch (TimeoutException | InterruptedException givenUp) {
+            response.cancel(true);
+            var _ = response.thenAccept(late -> close(late.body()));
+            throw givenUp;
         }
     }
 

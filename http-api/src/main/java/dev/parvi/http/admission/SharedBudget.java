@@ -48,12 +48,20 @@ public final class SharedBudget {
             }
         }
 
+        /** Gives back some of what the request has taken. */
+        public void shrink(long less) {
+            synchronized (SharedBudget.this) {
+                var freed = Math.min(less, size);
+                taken -= freed;
+                size -= freed;
+                held.computeIfPresent(caller, (same, before) -> before == freed ? null : before - freed);
+            }
+        }
+
         /** Repeated calls have no effect. */
         public void release() {
             synchronized (SharedBudget.this) {
-                taken -= size;
-                held.computeIfPresent(caller, (same, before) -> before == size ? null : before - size);
-                size = 0;
+                shrink(size);
                 isReleased = true;
             }
         }

@@ -42,8 +42,6 @@ import org.apache.pekko.util.ByteString;
 
 /** Serves {@link Routes#BATCH_PATH}. */
 public final class Batches {
-    /** What each call gets of the budget at once. It covers an outcome with a short reply or problem. */
-    private static final int CALL_BYTES = 512;
 
     private static final HttpProblem NOT_TRIED = HttpProblem.of(
             ProblemKind.NOT_SERVING, "an earlier call for this entity has no outcome, so this one was not tried");
@@ -58,7 +56,7 @@ public final class Batches {
     private final Callers callers;
     private final HttpSettings settings;
     private final boolean isOn;
-    /** For the requests and outcomes of all batches, until their responses end. */
+    /** For the requests of all batches until their responses end, and for their outcomes until they are sent. */
     private final SharedBudget budget;
 
     public Batches(
@@ -152,12 +150,12 @@ public final class Batches {
             this.format = format;
             this.all = all;
             this.startNanos = startNanos;
-            this.outcomes = new OutcomeStream(format, all.size());
             this.held = budget.part(admissionFilter.callerOf(answer));
+            this.outcomes = new OutcomeStream(format, all.size(), held);
         }
 
         HttpResponse start(int bodyBytes) {
-            if (!held.tryGrow(bodyBytes + (long) CALL_BYTES * all.size()))
+            if (!held.tryGrow(bodyBytes + (long) OutcomeStream.CALL_BYTES * all.size()))
                 throw new Refusal(HttpProblem.busy(ProblemKind.OVERLOADED, NO_ROOM, 1));
             // A response whose connection has closed may never begin, and so never end.
             var limit = head.timeout().plus(settings.connections().answerTimeout());
@@ -257,7 +255,11 @@ public final class Batches {
 
         /** A process only starts, because a later call may be the signal for which it waits. */
         private RequestHead headOf(BatchCall call, Duration left) {
-            var fault = RequestHead.faultOf(call.getKey(), settings.limits().keyLengthMax());
+            // A client may repeat the call alone, and a header loses the spaces around its value.
+            var key = call.getKey().strip();
+            var fault = key.isEmpty() && !call.getKey().isEmpty()
+                    ? "is blank"
+                    : RequestHead.faultOf(key, settings.limits().keyLengthMax());
             if (!fault.isEmpty()) throw Refusal.ofField(ProblemKind.INVALID_BODY, "key", fault);
             if (call.getIfRevision() < 0 || call.getMinRevision() < 0)
                 throw Refusal.ofField(
@@ -265,7 +267,7 @@ public final class Batches {
                         call.getIfRevision() < 0 ? "ifRevision" : "minRevision",
                         "must be at least 0");
             return new RequestHead(
-                    call.getKey(),
+                    key,
                     call.hasIfRevision() ? call.getIfRevision() : EntityCommand.ANY_REVISION,
                     call.hasMinRevision() ? call.getMinRevision() : RequestHead.CURRENT,
                     "",
@@ -278,7 +280,7 @@ public final class Batches {
 
         /** A long outcome without room is dropped, as if it had been lost on its way. */
         private HttpResponse withinBudget(HttpResponse response, PendingAnswer part) {
-            var more = OutcomeStream.bodyOf(response).length() - CALL_BYTES;
+            var more = OutcomeStream.bodyOf(response).length() - OutcomeStream.CALL_BYTES;
             if (more <= 0
                     || longBytes.addAndGet(more)
                                     <= Math.max(more, settings.connections().answersBytesMax() / 4)

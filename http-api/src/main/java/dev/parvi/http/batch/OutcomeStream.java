@@ -1,6 +1,7 @@
 package dev.parvi.http.batch;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.parvi.http.admission.SharedBudget;
 import dev.parvi.http.exchange.BodyFormat;
 import dev.parvi.http.json.JsonBytes;
 import dev.parvi.protobuf.BatchOutcome;
@@ -19,17 +20,25 @@ import org.jspecify.annotations.Nullable;
  * the connection writes share the next chunk. Thread-safe.
  */
 final class OutcomeStream {
+    /** What each call gets of the budget at once. It covers an outcome with a short reply or problem. */
+    static final int CALL_BYTES = 512;
+
     private static final ByteString JSON_START = ByteString.fromString("{\"outcomes\":[\n");
     private static final ByteString JSON_END = ByteString.fromString("]}\n");
     private static final ByteString JSON_NEXT = ByteString.fromString(",\n");
     private static final ByteString JSON_LAST = ByteString.fromString("\n");
 
     private final boolean isJson;
+    private final SharedBudget.Part held;
     private final ByteStringBuilder unsent = new ByteStringBuilder();
     private @Nullable CompletableFuture<Optional<ByteString>> wanted;
     private int missing;
 
-    OutcomeStream(BodyFormat format, int count) {
+    /** What the unsent outcomes have taken of the budget. */
+    private long unsentShare;
+
+    OutcomeStream(BodyFormat format, int count, SharedBudget.Part held) {
+        this.held = held;
         this.isJson = format == BodyFormat.JSON;
         this.missing = count;
         if (isJson) unsent.append(count == 0 ? JSON_START.concat(JSON_END) : JSON_START);
@@ -49,6 +58,7 @@ final class OutcomeStream {
         Optional<ByteString> chunk;
         synchronized (this) {
             missing--;
+            unsentShare += Math.max(CALL_BYTES, bodyOf(response).length());
             unsent.putBytes(bytes);
             if (isJson) unsent.append(missing > 0 ? JSON_NEXT : JSON_LAST.concat(JSON_END));
             waiting = wanted;
@@ -66,7 +76,10 @@ final class OutcomeStream {
         return wanted;
     }
 
+    /** The connection counts a chunk until the client has read it. So a call that hangs keeps only its own share of the budget. */
     private Optional<ByteString> take() {
+        held.shrink(unsentShare);
+        unsentShare = 0;
         var chunk = unsent.result();
         unsent.clear();
         return Optional.of(chunk).filter(ByteString::nonEmpty);

@@ -11,8 +11,8 @@ import java.util.Map;
  * Caches which entity types have events in each block of positions. Each worker of each consumer reads the whole feed, so without this cache, they
  * would all examine the events of the other types. All readers of a process share it. Thread-safe.
  *
- * <p>A copy can be restored into the open file, which then uses positions again for other events. So a block counts only while the file still has
- * its last event.
+ * <p>A copy can be restored into the open file, which then has other events at the same positions. SQLite raises the schema version
+ * with each restore, so a block counts only for the version at which it was read.
  */
 final class FeedTypes {
     static final int BLOCK_POSITIONS = 10_000;
@@ -22,30 +22,29 @@ final class FeedTypes {
 
     private static final int BLOCKS_MAX = 1_000;
 
-    private final Map<Long, Block> blocks = BoundedMaps.lastUsed(BLOCKS_MAX);
+    private final Map<Key, Block> blocks = BoundedMaps.lastUsed(BLOCKS_MAX);
+
+    private record Key(long schemaVersion, long number) {}
 
     /**
      * @param last the position of the last known event, or 0
-     * @param checksum identifies that event
      * @param lastByType for each type, with a slash, the position of its last event
      */
-    private record Block(long last, long checksum, Map<String, Long> lastByType) {
-        static final Block EMPTY = new Block(0, 0, Map.of());
+    private record Block(long last, Map<String, Long> lastByType) {
+        static final Block EMPTY = new Block(0, Map.of());
     }
 
     /** The statements of one reader. */
-    record Queries(PreparedStatement findTypes, PreparedStatement findChecksum) {
+    record Queries(PreparedStatement findTypes, PreparedStatement findVersion) {
         static Queries of(Connection connection) throws SQLException {
             return new Queries(
                     connection.prepareStatement("SELECT substr(id, 1, instr(id, '/')), max(position) FROM event"
                             + " CROSS JOIN entity ON number = entity WHERE position >= ? AND position < ? GROUP BY 1"),
-                    connection.prepareStatement("SELECT checksum FROM event WHERE position = ?"));
+                    connection.prepareStatement("PRAGMA schema_version"));
         }
 
-        /** Returns 0 if there is no such event. */
-        private long checksumAt(long position) throws SQLException {
-            findChecksum.setLong(1, position);
-            try (var rows = findChecksum.executeQuery()) {
+        private long schemaVersion() throws SQLException {
+            try (var rows = findVersion.executeQuery()) {
                 return rows.next() ? rows.getLong(1) : 0;
             }
         }
@@ -61,32 +60,31 @@ final class FeedTypes {
     long skip(String prefix, long from, long feedEnd, Queries queries) throws SQLException {
         if (prefix.isEmpty() || prefix.indexOf('/') != prefix.length() - 1) return from;
         var next = from;
+        var version = queries.schemaVersion();
         var first = from / BLOCK_POSITIONS;
         for (var n = first; n < first + BLOCKS_AT_ONCE && next < feedEnd; n++) {
-            var block = block(n, feedEnd, queries);
+            var block = block(new Key(version, n), queries);
+            // A later transaction may have added events to the block that this one does not see.
             if (block.last >= feedEnd || block.lastByType.getOrDefault(prefix, 0L) >= next) break;
             next = Math.max(next, block.last + 1);
         }
         return next;
     }
 
-    private synchronized Block block(long number, long feedEnd, Queries queries) throws SQLException {
-        var known = blocks.getOrDefault(number, Block.EMPTY);
-        // A later transaction has read more events than this one sees, or the file has lost them.
-        if (known.last >= feedEnd) return known;
-        if (queries.checksumAt(known.last) != known.checksum) known = Block.EMPTY;
+    private synchronized Block block(Key key, Queries queries) throws SQLException {
+        var known = blocks.getOrDefault(key, Block.EMPTY);
         var lastByType = new HashMap<>(known.lastByType);
         var last = known.last;
-        queries.findTypes.setLong(1, Math.max(last + 1, number * BLOCK_POSITIONS));
-        queries.findTypes.setLong(2, (number + 1) * BLOCK_POSITIONS);
+        queries.findTypes.setLong(1, Math.max(last + 1, key.number * BLOCK_POSITIONS));
+        queries.findTypes.setLong(2, (key.number + 1) * BLOCK_POSITIONS);
         try (var rows = queries.findTypes.executeQuery()) {
             while (rows.next()) {
                 lastByType.put(rows.getString(1), rows.getLong(2));
                 last = Math.max(last, rows.getLong(2));
             }
         }
-        var block = last == known.last ? known : new Block(last, queries.checksumAt(last), lastByType);
-        blocks.put(number, block);
+        var block = new Block(last, lastByType);
+        blocks.put(key, block);
         return block;
     }
 }

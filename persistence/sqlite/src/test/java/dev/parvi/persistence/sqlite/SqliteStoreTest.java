@@ -353,6 +353,23 @@ final class SqliteStoreTest extends SqlStoreConformance {
     }
 
     @Test
+    void a_reader_misses_no_removed_event_that_a_restore_brings_back() throws SQLException {
+        var copy = folder.resolve("copy.db");
+        client.append("a/1", 0, "w", "removed");
+        client.append("b/1", 0, "w", "kept");
+        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("store.db"));
+                var statement = connection.createStatement()) {
+            statement.executeUpdate("backup to " + copy);
+            statement.executeUpdate("DELETE FROM event WHERE entity = (SELECT number FROM entity WHERE id = 'a/1')");
+            new FeedReader(client.store(), Slices.ALL, "c/", "", 10).next();
+            statement.executeUpdate("restore from " + copy);
+        }
+        var reader = new FeedReader(client.store(), Slices.ALL, "a/", "", 10);
+        reader.next();
+        assertThat(reader.revisions("a/1")).containsExactly(1L);
+    }
+
+    @Test
     void readers_of_a_type_miss_none_of_its_events_among_those_of_others() {
         var random = new Random(7);
         var types = List.of("a/", "b/", "c/");

@@ -196,6 +196,10 @@ public final class Parvi {
     private static int onWrongOption(ParameterException failure, String[] arguments) {
         var command = failure.getCommandLine();
         var sentence = String.valueOf(failure.getMessage()).lines().findFirst().orElse("Invalid command");
+        if (failure instanceof CommandLine.UnmatchedArgumentException unknown
+                && !unknown.isUnknownOption()
+                && !unknown.getSuggestions().isEmpty())
+            sentence += "; did you mean " + unknown.getSuggestions().getFirst();
         ErrorLines.print(
                 command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
         return StartFailure.Exit.USAGE.code();
