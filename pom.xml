@@ -663,7 +663,7 @@
                 <sourceDirectory>${project.basedir}</sourceDirectory>
               </sourceDirectories>
               <includes>**/*</includes>
-              <excludes>**/target/**,.git/**,data/**</excludes>
+              <excludes>**/target/**,**/node_modules/**,**/dist/**,.git/**,data/**</excludes>
               <includeResources>false</includeResources>
               <violationSeverity>warning</violationSeverity>
               <consoleOutput>true</consoleOutput>

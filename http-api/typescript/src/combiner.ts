@@ -2,7 +2,8 @@ import { type AnyOutcome, postBatch } from "./batch-request.js";
 import { type Answer, TRAVEL_MILLIS, problemOf, timeLimit } from "./nodes.js";
 
 const LANES = 2;
-const LANE_MILLIS_MAX = 10;
+const LANE_MILLIS_MIN = 10;
+const LANE_MILLIS_MAX = 100;
 const REFUSAL_MILLIS = 60_000;
 /** These stay below the default limits of a node. */
 const CALLS_MAX = 256;
@@ -36,6 +37,8 @@ interface Route {
   url: string;
   waiting: Attempt[];
   busyLanes: number;
+  /** How long a request may keep its lane. */
+  laneMillis: number;
 }
 
 /**
@@ -55,7 +58,7 @@ export class Combiner {
     if (signal.aborted || this.isRefused(url) || this.isRefused(url + call.rpc) || isTraced()) return alone();
     // Only the node knows its default time limit, so calls without one cannot share the header of others.
     const key = `${url} ${headers.has("Request-Timeout")} ${headers.get("Authorization")}`;
-    const route = this.routes.get(key) ?? { key, url, waiting: [], busyLanes: 0 };
+    const route = this.routes.get(key) ?? { key, url, waiting: [], busyLanes: 0, laneMillis: LANE_MILLIS_MIN };
     this.routes.set(key, route);
     const turn = await new Promise<Answer | (() => void)>((resolve, reject) => {
       const attempt: Attempt = { call, headers, signal, resolve, reject };
@@ -81,8 +84,13 @@ export class Combiner {
     if (route.busyLanes === 0 && this.routes.get(route.key) === route) this.routes.delete(route.key);
   };
 
-  /** Returns the function that frees the lane. */
+  /**
+   * Returns the function that frees the lane. If lanes ended before the usual response time, a busy node would get many small requests. So their time follows
+   * the quicker responses: it drops at once, and rises gradually.
+   */
   private takeLane(route: Route): () => void {
+    const begun = performance.now();
+    let isMeasured = false;
     let isFree = false;
     const free = () => {
       if (isFree) return;
@@ -91,9 +99,13 @@ export class Combiner {
       route.busyLanes--;
       this.advance(route);
     };
-    const timer = setTimeout(free, LANE_MILLIS_MAX);
+    const timer = setTimeout(free, route.laneMillis);
     route.busyLanes++;
-    return free;
+    return () => {
+      if (!isMeasured) route.laneMillis = Math.max(LANE_MILLIS_MIN, Math.min(2 * (performance.now() - begun), 1.25 * route.laneMillis, LANE_MILLIS_MAX));
+      isMeasured = true;
+      free();
+    };
   }
 
   private async combine(url: string, taken: Attempt[], freeLane: () => void): Promise<void> {

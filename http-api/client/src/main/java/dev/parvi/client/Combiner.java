@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Decides which concurrent calls share a request. Thread-safe.
  *
  * <p>The calls with one node and token have two <i>lanes</i>. A call takes a free lane and leaves at once. Otherwise it waits, and the next free lane takes
- * all waiting calls. With one lane, the client would be idle while the node works. A request gives up its lane after a short time even without a response, so
+ * all waiting calls. With one lane, the client would be idle while the node works. A request gives up its lane after a {@linkplain LaneTime short time} even without a response, so
  * slow entities block none.
  */
 final class Combiner {
     private static final int LANES = 2;
-    private static final long LANE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final long REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Together with {@link Call#COMBINED_BYTES_MAX}, these stay below the default limits of a node. */
@@ -62,6 +62,7 @@ final class Combiner {
         /** The lanes in use, the oldest first. */
         final Queue<Lane> lanes = new ArrayDeque<>(LANES);
 
+        final LaneTime laneTime = new LaneTime();
         boolean hasTimer;
 
         Route(List<String> key) {
@@ -108,19 +109,23 @@ final class Combiner {
     /** Running it frees the lane. */
     private final class Lane implements Runnable {
         private final Route route;
-        private final long endNanos = System.nanoTime() + LANE_NANOS_MAX;
+        private final long startNanos = System.nanoTime();
+        private boolean isFree;
 
         Lane(Route route) {
             this.route = route;
         }
 
         long nanosLeft() {
-            return endNanos - System.nanoTime();
+            return startNanos + route.laneTime.nanos() - System.nanoTime();
         }
 
         @Override
         public void run() {
             synchronized (Combiner.this) {
+                if (isFree) return;
+                isFree = true;
+                route.laneTime.onResponse(System.nanoTime() - startNanos);
                 if (route.lanes.remove(this)) route.advance();
             }
         }

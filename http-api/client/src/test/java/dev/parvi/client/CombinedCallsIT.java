@@ -193,6 +193,28 @@ final class CombinedCallsIT {
     }
 
     @Test
+    void a_blocking_call_to_a_host_name_has_the_same_outcomes() {
+        URI url;
+        try (var server = HostileServer.playing(node(outcomes()));
+                var parvi =
+                        connect(URI.create("http://localhost:" + server.url().getPort()))) {
+            url = URI.create("http://localhost:" + server.url().getPort());
+            assertThat(command(parvi, "e", "switch").send().value().getValue()).isEqualTo("e");
+            assertThatThrownBy(() -> command(parvi, "slow", "switch")
+                            .within(Duration.ofSeconds(1))
+                            .send())
+                    .isInstanceOf(OutcomeUnknownException.class);
+            released.countDown();
+        }
+        try (var parvi = connect(url)) {
+            assertThatThrownBy(() -> command(parvi, "e", "switch")
+                            .within(Duration.ofSeconds(3))
+                            .send())
+                    .isInstanceOf(NotServingException.class);
+        }
+    }
+
+    @Test
     void a_blocking_call_ends_in_time_if_the_body_of_its_response_stalls() {
         try (var server = HostileServer.playing(HostileServer.openStream("half"));
                 var parvi = connect(server.url())) {
