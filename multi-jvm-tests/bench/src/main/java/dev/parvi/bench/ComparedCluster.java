@@ -5,6 +5,8 @@ import dev.parvi.bench.peers.AccountCluster;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.bench.twins.TwinData;
 import dev.parvi.client.ClientOptions;
+import dev.parvi.client.Command;
+import dev.parvi.client.OutcomeUnknownException;
 import dev.parvi.client.ParviClient;
 import java.net.URI;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** The loads of the {@link PekkoBench} on one cluster. Parvi and plain Pekko get the same requests, and Pekko ignores their idempotency keys. */
 final class ComparedCluster implements AutoCloseable {
@@ -26,6 +29,7 @@ final class ComparedCluster implements AutoCloseable {
     private static final int SENSORS = 10_000;
     private static final int BATCH = 1_000;
     private static final int GATEWAYS = 6;
+    private static final int CREATION_ATTEMPTS_MAX = 10;
     private static final String TWIN = "t";
     private static final List<String> NEW_KEY = Wrk.Kind.COMMAND.keyHeaders();
 
@@ -77,17 +81,15 @@ final class ComparedCluster implements AutoCloseable {
     /** Creates the twins, and returns a load with three queries for each command. */
     Load twins() {
         var data = TwinData.newBuilder().setData(twinData).build();
-        load(CALLERS)
-                .callEach(
-                        TWINS,
-                        n -> balanced(n)
-                                .command(
-                                        "twin",
-                                        TWIN + String.format(Locale.ROOT, "%07d", n + 1),
-                                        "update",
-                                        data,
-                                        Empty.getDefaultInstance())
-                                .send());
+        create(
+                TWINS,
+                n -> balanced(n)
+                        .command(
+                                "twin",
+                                TWIN + String.format(Locale.ROOT, "%07d", n + 1),
+                                "update",
+                                data,
+                                Empty.getDefaultInstance()));
         var query = new PeerRequest("GET", "/twin/{key}", "");
         var update = new PeerRequest("POST", "/twin/{key}/update", "{\"data\": \"" + twinData + "\"}");
         return wrk(url -> new Wrk(url, List.of(query, query, query, update), TWINS, TWIN, NEW_KEY));
@@ -101,7 +103,7 @@ final class ComparedCluster implements AutoCloseable {
 
     /** Creates the sensors, whose first reading Parvi stores, and returns a load of further readings. */
     Load readings() {
-        load(CALLERS).callEach(SENSORS, n -> Notes.of(balanced(n), n).send());
+        create(SENSORS, n -> Notes.of(balanced(n), n));
         return (lead, time) -> load(GATEWAYS)
                 .repeat(
                         gateway -> Notes.sendBatch(
@@ -113,6 +115,20 @@ final class ComparedCluster implements AutoCloseable {
                         lead,
                         time)
                 .times(BATCH);
+    }
+
+    /** Cold nodes of plain Pekko answer 500 when an actor takes too long, and the client does not repeat such a call. */
+    private void create(int count, IntFunction<Command<?>> first) {
+        load(CALLERS).callEach(count, n -> {
+            var call = first.apply(n);
+            for (var attempt = 1; ; attempt++)
+                try {
+                    call.send();
+                    return;
+                } catch (OutcomeUnknownException failure) {
+                    if (attempt == CREATION_ATTEMPTS_MAX) throw failure;
+                }
+        });
     }
 
     private ParviClient balanced(int caller) {
