@@ -39,7 +39,7 @@ public final class Webhooks implements Connector {
     }
 
     /**
-     * Without an executor, the JDK passes each request through several threads, which triples its cost. With this one, the client's own thread handles the
+     * Without an executor, the JDK passes each request through several threads, which halves the rate. With this one, the client's own thread handles the
      * responses. Each webhook has its own client, so that a slow handshake delays no other.
      */
     private static HttpClient client() {
