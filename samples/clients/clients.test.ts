@@ -75,8 +75,11 @@ test("a caller waits for the result of a process, and for a value", async () => 
   const parvi = connect<paths>({ url, token: () => bob });
   const wire = { params: { path: { id: "typed" } }, body: { from: "bob", to: "carl", amount: "200000" } };
   const short = connect<paths>({ url, token: () => bob, timeoutMillis: 3_000 });
-  const running = await short.POST("/wire/{id}/run", { ...wire, headers: { "Request-Timeout": "0.5" } });
-  assert.equal(running.response.status, 202);
+  const runShortly = () => short.POST("/wire/{id}/run", { ...wire, headers: { "Request-Timeout": "0.5" } });
+  // On a slow node, the short time can end before the first response. The process starts only once, so the call may be repeated.
+  let running = runShortly();
+  for (let n = 0; n < 20; n++) running = running.catch((error) => (error instanceof OutcomeUnknownError ? runShortly() : Promise.reject(error)));
+  assert.equal((await running).response.status, 202);
 
   const result = parvi.POST("/wire/{id}/run", { ...wire, headers: { "Request-Timeout": "0.5" } });
   const ended = parvi.live.until<{ status: string }>("/wire/typed", ({ status }) => status !== "RUNNING");

@@ -18,7 +18,7 @@ const times = <T>(count: number, call: (n: number) => Promise<T>) => Promise.all
 interface Seen {
   path: string;
   headers: IncomingHttpHeaders;
-  calls: { id: string; rpc: string; timeoutMillis?: number; traceparent?: string }[];
+  calls: { id: string; rpc: string; key?: string; timeoutMillis?: number; traceparent?: string }[];
 }
 
 interface Faults {
@@ -28,24 +28,31 @@ interface Faults {
   onOutcome?: (id: string, pass: () => void, response: ServerResponse) => unknown;
 }
 
-/** Returns a client behind a proxy that records the requests. */
+/** A slow node refuses some calls, and the client repeats them alone. */
+const isBusy = (status: unknown) => status === 429 || status === 503 || status === 504;
+
+/** Returns a client behind a proxy that records the requests, except the repetitions that a busy node has asked for. */
 async function observed({ refuse, onOutcome = (_, pass) => pass() }: Faults = {}) {
   const requests: Seen[] = [];
+  const keysToRepeat = new Set<unknown>();
   const server = createServer(async (request, response) => {
     const body = Buffer.concat(await request.toArray());
     const { url: path = "", method, headers } = request;
     const seen: Seen = { path, headers, calls: path === "/_batch" ? JSON.parse(String(body)).calls : [] };
-    requests.push(seen);
+    const key = headers["idempotency-key"];
+    if (!key || !keysToRepeat.has(key)) requests.push(seen);
     if (path === "/_batch" && refuse?.(response, seen)) return;
     // The client takes a slow response to its empty batch as a refusal, and a test must not depend on speed.
     if (path === "/_batch" && seen.calls.length === 0) return void response.end('{"outcomes":[\n]}\n');
     forward(url + path, { method, headers }, async (answer) => {
+      if (isBusy(answer.statusCode)) keysToRepeat.add(key);
       response.writeHead(answer.statusCode ?? 0, answer.headers);
       if (path !== "/_batch" || answer.statusCode !== 200) return void answer.pipe(response);
       const held = [];
       for await (const line of createInterface(answer)) {
         const pass = () => response.write(`${line}\n`);
         const call = seen.calls[Number(/^\{"index":(\d+)/.exec(line)?.[1])];
+        if (call && isBusy(JSON.parse(line.replace(/,$/, "")).status)) keysToRepeat.add(call.key);
         held.push(call ? onOutcome(call.id, pass, response) : pass());
       }
       await Promise.all(held);

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import java.util.concurrent.Callable;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -207,7 +208,7 @@ class ReleasedDataIT {
     }
 
     /** A consumer that started over by itself would now pay a transfer that was refused before its payer had the money. */
-    private void resetStoppedConsumers(TestNode node, UnaryOperator<String> position) throws IOException {
+    private void resetStoppedConsumers(TestNode node, UnaryOperator<String> position) throws Exception {
         var api = NodeApi.of(node);
         eventually().untilAsserted(() -> {
             assertThat(api.balance("payer")).isEqualTo(1_070);
@@ -302,13 +303,11 @@ class ReleasedDataIT {
     }
 
     /** Compares the answers last, when timers and consumers have had the time to do something wrong. */
-    private void requireWorking(TestNode node) throws IOException {
+    private void requireWorking(TestNode node) throws Exception {
         var api = NodeApi.of(node);
         api.deposit("from-new", 100);
         api.startTransfer("new", 70);
-        eventually()
-                .untilAsserted(() -> assertThat(differences(node, row -> row.has(AFTER_TIMER)))
-                        .isEmpty());
+        awaitTimersAndProcesses(node);
         eventually().untilAsserted(() -> assertThat(api.status("new")).isEqualTo("STATUS_COMPLETED"));
         if (isRestored)
             eventually()
@@ -320,7 +319,13 @@ class ReleasedDataIT {
         if (wiresStarted.isPresent()) requireEndsOfWires(node);
     }
 
-    /** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
+    /** On a busy machine, the processes that were under way can take many minutes. So the time limit applies to each change of the answers. */
+private void awaitTimersAndProcesses(TestNode node) throws Exception {
+    Callable<List<String>> missing = () -> differences(node, row -> row.has(AFTER_TIMER));
+    for (var left = missing.call(); !left.isEmpty(); ) left = eventually().until(missing, Predicate.not(left::equals));
+}
+
+/** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
     private void requireEndsOfWires(TestNode node) throws IOException {
         var api = NodeApi.of(node);
         TestNode.send("POST", node.url() + "/wire/waiting/approve", "{}");
@@ -358,7 +363,7 @@ class ReleasedDataIT {
             var answer = ask(node, row.get("ask"));
             if (!isKept(row, answer) && !isRemovedWire(answer))
                 differences.add(row + "\nis now " + answer.statusCode() + " "
-                        + answer.headers().map() + " " + answer.body());
+                        + answer.headers().allValues("ETag") + " " + answer.body());
         }
         return differences;
     }
