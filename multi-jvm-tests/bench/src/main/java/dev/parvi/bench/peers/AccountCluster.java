@@ -122,6 +122,8 @@ public final class AccountCluster implements AutoCloseable {
                     "--data",
                     processes.folder(isApart ? "data" + n : "data").toString(),
                     "--set=parvi.persistence.auto-migrate=on",
+                    // The first node waits until the others have started, which takes minutes on a slow machine.
+                    "--set=parvi.node.formation.give-up-after=10m",
                     "--set=parvi.node.formation.nodes=" + NODES));
             arguments.addAll(store.parviOptions());
             if (isApart) arguments.addAll(parviApart(n, management));

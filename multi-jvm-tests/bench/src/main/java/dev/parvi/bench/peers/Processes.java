@@ -40,7 +40,7 @@ public final class Processes implements AutoCloseable {
             exec "$@" 3<&- </dev/null
             """;
 
-    private static final Duration START_MAX = Duration.ofMinutes(2);
+    private static final Duration START_MAX = Duration.ofMinutes(5);
     private static final int LINES_SHOWN = 20;
 
     private final Path folder;
