@@ -78,6 +78,7 @@ nav:
       - advanced-settings.md
       - sizing.md
   - Operate:
+      - conditions.md
       - runbook.md
       - risks.md
       - explain.md

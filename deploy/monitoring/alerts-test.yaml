@@ -78,20 +78,24 @@ tests:
   - name: ParviMembersUnreachable
     interval: 1m
     input_series:
-      - series: 'parvi_members_unreachable{instance="a"}'
-        values: '1x10'
-      - series: 'parvi_members_unreachable{instance="b"}'
-        values: '0x10'
+      - series: 'parvi_condition{name="silent-node",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="silent-node",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviMembersUnreachable
         eval_time: 3m
         exp_alerts:
           - exp_labels:
+              name: silent-node
+              subject: s
               severity: warning
             exp_annotations:
-              summary: '1 members are unreachable'
-              description: 'They are not removed yet, so their entities are not available.'
-              runbook: docs/runbook.md#parvimembersunreachable
+              summary: 'The node s does not respond'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#silent-node
   - name: ParviClusterDivided
     interval: 1m
     input_series:
@@ -149,21 +153,24 @@ tests:
   - name: ParviStoreStalled
     interval: 1m
     input_series:
-      - series: 'parvi_store_stalled_seconds{instance="a"}'
-        values: '9x10'
-      - series: 'parvi_store_stalled_seconds{instance="b"}'
-        values: '0x10'
+      - series: 'parvi_condition{name="stalled-store",severity="critical",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="stalled-store",severity="critical",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviStoreStalled
         eval_time: 3m
         exp_alerts:
           - exp_labels:
-              instance: a
+              name: stalled-store
+              subject: s
               severity: critical
             exp_annotations:
-              summary: 'The store of a hangs'
-              description: 'One transaction has been running for 9 s, and all other writes wait for it.'
-              runbook: docs/runbook.md#parvistorestalled
+              summary: 'The store does not answer the node s'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#stalled-store
   - name: ParviStoreFails
     interval: 1m
     input_series:
@@ -200,108 +207,129 @@ tests:
   - name: ParviEntitiesQuarantined
     interval: 1m
     input_series:
-      - series: 'parvi_entities_quarantined{instance="a"}'
-        values: '2x10'
+      - series: 'parvi_condition{name="quarantined-history",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="quarantined-history",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviEntitiesQuarantined
         eval_time: 3m
         exp_alerts:
           - exp_labels:
+              name: quarantined-history
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'At least 2 entities are quarantined'
-              description: 'Their events are damaged or not supported by this release, or their code has endangered a node. Other entities are not affected.'
-              runbook: docs/runbook.md#parvientitiesquarantined
+              summary: 'Entities of the type s are quarantined'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#quarantined-history
   - name: ParviConsumerBehind
     interval: 1m
     input_series:
-      - series: 'parvi_consumer_lag_seconds{consumer="mails",instance="a"}'
-        values: '0+60x20'
-      - series: 'parvi_consumer_lag_seconds{consumer="orders",instance="a"}'
-        values: '1x20'
+      - series: 'parvi_condition{name="consumer-behind",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="consumer-behind",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviConsumerBehind
-        eval_time: 10m
+        eval_time: 7m
         exp_alerts:
           - exp_labels:
-              consumer: mails
+              name: consumer-behind
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'The consumer mails is 10m 0s behind'
-              description: 'Stored events wait, and what should follow from them does not happen.'
-              runbook: docs/runbook.md#parviconsumerbehind
+              summary: 'The consumer s is behind'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#consumer-behind
   - name: ParviConsumerFails
     interval: 1m
     input_series:
-      - series: 'parvi_consumer_held{consumer="mails",slices="0-15",instance="a"}'
-        values: '1x20'
-      - series: 'parvi_consumer_held{consumer="mails",slices="16-31",instance="b"}'
-        values: '2x20'
-      - series: 'parvi_consumer_held{consumer="orders",slices="0-15",instance="a"}'
-        values: '0x20'
+      - series: 'parvi_condition{name="consumer-failed",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="consumer-failed",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviConsumerFails
-        eval_time: 15m
+        eval_time: 12m
         exp_alerts:
           - exp_labels:
-              consumer: mails
+              name: consumer-failed
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'The consumer mails cannot handle events of 3 entities'
-              description: 'The later events of these entities wait. Other entities are not affected.'
-              runbook: docs/runbook.md#parviconsumerfails
+              summary: 'Work of s fails, and waits'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#consumer-failed
   - name: ParviProcessStepFails
     interval: 1m
     input_series:
-      - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
-        values: '0+1x30'
-      - series: 'parvi_processes_step_failures_total{consumer="order-process",instance="a"}'
-        values: '0 3x29'
+      - series: 'parvi_condition{name="failing-steps",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="failing-steps",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviProcessStepFails
-        eval_time: 20m
+        eval_time: 17m
         exp_alerts:
           - exp_labels:
-              consumer: wire-process
+              name: failing-steps
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'Steps of wire-process keep failing'
-              description: 'Their processes wait for the next attempt. Another system may be down.'
-              runbook: docs/runbook.md#parviprocessstepfails
+              summary: 'Steps of s keep failing'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#failing-steps
   - name: ParviProcessEffectUnsettled
     interval: 1m
     input_series:
-      - series: 'parvi_processes_unsettled_effects_total{consumer="wire-process",instance="a"}'
-        values: '0 1x30'
+      - series: 'parvi_condition{name="unsettled-effects",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="unsettled-effects",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviProcessEffectUnsettled
-        eval_time: 20m
+        eval_time: 2m
         exp_alerts:
           - exp_labels:
-              consumer: wire-process
+              name: unsettled-effects
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'Processes of wire-process have left unsettled effects'
-              description: 'An effect such as a charge may stand although its process has not accounted for it.'
-              runbook: docs/runbook.md#parviprocesseffectunsettled
+              summary: 'Processes of s have left unsettled effects'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#unsettled-effects
   - name: ParviLimitBehind
     interval: 1m
     input_series:
-      - series: 'parvi_limit_wait_seconds{limit="provider",instance="a"}'
-        values: '0+60x45'
-      - series: 'parvi_limit_wait_seconds{limit="mails",instance="a"}'
-        values: '0+60x20 0x24'
+      - series: 'parvi_condition{name="full-limit",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="full-limit",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviLimitBehind
-        eval_time: 40m
+        eval_time: 27m
         exp_alerts:
           - exp_labels:
-              limit: provider
+              name: full-limit
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'A step has waited for the limit provider for more than half an hour'
-              description: 'The limit is paused or too low, or attempts that hang have its permits.'
-              runbook: docs/runbook.md#parvilimitbehind
+              summary: 'A step has waited for the limit s for more than half an hour'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#full-limit
   - name: ParviProcessDoesNotEnd
     interval: 1m
     input_series:
@@ -323,21 +351,24 @@ tests:
   - name: ParviConsumerStopped
     interval: 1m
     input_series:
-      - series: 'parvi_consumer_stopped{consumer="mails",slices="0-3",instance="a"}'
-        values: '1x10'
-      - series: 'parvi_consumer_stopped{consumer="orders",slices="0-3",instance="a"}'
-        values: '0x10'
+      - series: 'parvi_condition{name="stopped-consumer",severity="critical",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="stopped-consumer",severity="critical",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviConsumerStopped
-        eval_time: 5m
+        eval_time: 4m
         exp_alerts:
           - exp_labels:
-              consumer: mails
+              name: stopped-consumer
+              subject: s
               severity: critical
             exp_annotations:
-              summary: 'The consumer mails is stopped until an operator resets it'
-              description: 'It has lost its position in a restore or an import. It receives no events and sends no scheduled commands.'
-              runbook: docs/runbook.md#parviconsumerstopped
+              summary: 's waits until an operator resets it'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#stopped-consumer
   - name: ParviCommandsLate
     interval: 1m
     input_series:
@@ -459,26 +490,26 @@ tests:
               description: 'New connections fail, although the nodes are ready.'
               runbook: docs/runbook.md#parvicertificateexpired
   - name: ParviTaskFails
-    interval: 30s
+    interval: 1m
     input_series:
-      - series: 'parvi_task_failing_seconds{task="kafka",instance="a"}'
-        values: '0+30x20'
-      - series: 'parvi_task_failing_seconds{task="kafka",instance="b"}'
-        values: '0x16 30 60 90 0'
-      - series: 'parvi_task_failing_seconds{task="held/mails/0-3",instance="a"}'
-        values: '0+30x20'
+      - series: 'parvi_condition{name="failing-task",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="failing-task",severity="warning",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: ParviTaskFails
-        eval_time: 10m
+        eval_time: 5m
         exp_alerts:
           - exp_labels:
-              instance: a
-              task: kafka
+              name: failing-task
+              subject: s
               severity: warning
             exp_annotations:
-              summary: 'The task kafka of a fails'
-              description: 'The node repeats it. Its /status has the reason.'
-              runbook: docs/runbook.md#parvitaskfails
+              summary: 'A background task of the node s fails'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#failing-task
   - name: ParviBackupBehind
     interval: 1m
     input_series:
@@ -614,9 +645,9 @@ tests:
   - name: ParviCommandsLost
     interval: 1m
     input_series:
-      - series: 'parvi_risk{name="restored-store",instance="a"}'
+      - series: 'parvi_condition{name="restored-store",severity="risk",instance="a"}'
         values: '1x40'
-      - series: 'parvi_risk{name="no-backup",instance="a"}'
+      - series: 'parvi_condition{name="no-backup",severity="risk",instance="a"}'
         values: '1x40'
     alert_rule_test:
       - alertname: ParviCommandsLost
@@ -631,9 +662,9 @@ tests:
   - name: ParviRingUnrepaired
     interval: 1m
     input_series:
-      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+      - series: 'parvi_condition{name="changed-ring",severity="risk",instance="a"}'
         values: '1x40'
-      - series: 'parvi_risk{name="no-backup",instance="a"}'
+      - series: 'parvi_condition{name="no-backup",severity="risk",instance="a"}'
         values: '1x40'
     alert_rule_test:
       - alertname: ParviRingUnrepaired
@@ -648,9 +679,9 @@ tests:
   - name: ParviRisk
     interval: 1m
     input_series:
-      - series: 'parvi_risk{name="server-down",instance="a"}'
+      - series: 'parvi_condition{name="server-down",severity="risk",instance="a"}'
         values: '1x40'
-      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+      - series: 'parvi_condition{name="changed-ring",severity="risk",instance="a"}'
         values: '1x40'
     alert_rule_test:
       - alertname: ParviRisk
@@ -663,6 +694,29 @@ tests:
               summary: 'The cluster has the risk server-down'
               description: 'parvi check --risks says what could be lost, and what to change.'
               runbook: docs/runbook.md#parvirisk
+  - name: ParviCondition
+    interval: 1m
+    input_series:
+      - series: 'parvi_condition{name="unserved-type",severity="critical",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="unserved-type",severity="critical",subject="s",instance="b"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
+        values: '1x40'
+      - series: 'parvi_condition{name="failing-steps",severity="warning",subject="s",instance="a"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: ParviCondition
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels:
+              name: unserved-type
+              subject: s
+              severity: critical
+            exp_annotations:
+              summary: 'The cluster has the problem unserved-type'
+              description: 'parvi check has the cause and the remedy.'
+              runbook: docs/conditions.md#unserved-type
   - name: a healthy cluster hides no problem of another one
     interval: 1m
     input_series:
@@ -700,16 +754,18 @@ tests:
   - name: a healthy cluster
     interval: 1m
     input_series:
-      - series: 'parvi_risk{name="changed-ring",instance="a"}'
+      - series: 'parvi_condition{name="failing-task",severity="warning",subject="s",instance="a"}'
+        values: '0x48 1 1 0x10'
+      - series: 'parvi_condition{name="command-rejected",severity="notice",subject="s",instance="a"}'
+        values: '1x60'
+      - series: 'parvi_condition{name="changed-ring",severity="risk",instance="a"}'
         values: '0x60'
-      - series: 'parvi_risk{name="server-down",instance="a"}'
+      - series: 'parvi_condition{name="server-down",severity="risk",instance="a"}'
         values: '0x40 1x20'
       - series: 'up{job="parvi",instance="a"}'
         values: '1x60'
       - series: 'parvi_node_ready{instance="a"}'
         values: '1x60'
-      - series: 'parvi_members_unreachable{instance="a"}'
-        values: '0x60'
       - series: 'parvi_members{status="up",instance="a"}'
         values: '3x60'
       - series: 'parvi_members{status="up",instance="b"}'
@@ -724,32 +780,16 @@ tests:
         values: '0+1000x60'
       - series: 'parvi_request_duration_seconds_bucket{type="account",le="+Inf"}'
         values: '0+1000x60'
-      - series: 'parvi_store_stalled_seconds{instance="a"}'
-        values: '1x60'
       - series: 'parvi_store_append_duration_seconds_count{result="failed",instance="a"}'
         values: '0x60'
       - series: 'parvi_store_append_duration_seconds_count{result="fenced",instance="a"}'
         values: '0+1x60'
-      - series: 'parvi_entities_quarantined{instance="a"}'
-        values: '0x60'
-      - series: 'parvi_consumer_lag_seconds{consumer="mails",instance="a"}'
-        values: '1x60'
-      - series: 'parvi_consumer_held{consumer="mails",slices="0-15",instance="a"}'
-        values: '0x60'
-      - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
-        values: '0 2x59'
-      - series: 'parvi_processes_unsettled_effects_total{consumer="wire-process",instance="a"}'
-        values: '0x60'
-      - series: 'parvi_limit_wait_seconds{limit="provider",instance="a"}'
-        values: '100x60'
       - series: 'parvi_processes_age_seconds{type="wire",instance="a"}'
         values: '86400+60x60'
       - series: 'parvi_consumer_timer_lateness_seconds_bucket{consumer="mails",instance="a",le="0.1"}'
         values: '0+100x60'
       - series: 'parvi_consumer_timer_lateness_seconds_bucket{consumer="mails",instance="a",le="+Inf"}'
         values: '0+100x60'
-      - series: 'parvi_task_failing_seconds{task="kafka",instance="a"}'
-        values: '0x60'
       - series: 'parvi_backup_configured{instance="a"}'
         values: '1x60'
       - series: 'parvi_backup_configured{instance="b"}'
@@ -853,4 +893,6 @@ tests:
       - alertname: ParviRingUnrepaired
         eval_time: 50m
       - alertname: ParviRisk
+        eval_time: 50m
+      - alertname: ParviCondition
         eval_time: 50m

@@ -1,4 +1,5 @@
-# Alert rules for Prometheus. alerts-test.yaml tests each rule, and docs/runbook.md describes it.
+# Alert rules for Prometheus. alerts-test.yaml tests each rule.
+# Rules with parvi_condition only say how long a condition of docs/conditions.md may last. docs/runbook.md describes the other rules.
 # The labels job, namespace and service tell clusters apart, as far as they exist.
 groups:
   - name: parvi
@@ -31,14 +32,14 @@ groups:
           description: 'It is not a member of the cluster, it is draining, or it cannot reach its entities.'
           runbook: docs/runbook.md#parvinodenotready
       - alert: ParviMembersUnreachable
-        expr: 'max by (job, namespace, service) (parvi_members_unreachable) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name="silent-node"}) > 0'
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} members are unreachable'
-          description: 'They are not removed yet, so their entities are not available.'
-          runbook: docs/runbook.md#parvimembersunreachable
+          summary: 'The node {{ $labels.subject }} does not respond'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviClusterDivided
         expr: 'max by (job, namespace, service) (parvi_members{status="up"}) != min by (job, namespace, service) (parvi_members{status="up"})'
         for: 2m
@@ -67,14 +68,14 @@ groups:
           description: 'parvi_entity_stage_duration_seconds shows the slow stage.'
           runbook: docs/runbook.md#parvislow
       - alert: ParviStoreStalled
-        expr: 'parvi_store_stalled_seconds > 5'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"stalled-store|store-silent"}) > 0'
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: 'The store of {{ $labels.instance }} hangs'
-          description: 'One transaction has been running for {{ $value }} s, and all other writes wait for it.'
-          runbook: docs/runbook.md#parvistorestalled
+          summary: 'The store does not answer the node {{ $labels.subject }}'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviStoreFails
         expr: 'sum by (job, namespace, service, instance) (rate(parvi_store_append_duration_seconds_count{result="failed"}[5m])) > 0.1'
         for: 5m
@@ -94,58 +95,59 @@ groups:
           description: 'Two nodes append to the same entities. A few fenced appends are normal when shards move. This many indicate two clusters with one store, or a removed member that is still running.'
           runbook: docs/runbook.md#parvifenceslost
       - alert: ParviEntitiesQuarantined
-        expr: 'max by (job, namespace, service) (parvi_entities_quarantined) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"quarantined-history|quarantined-code"}) > 0'
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: 'At least {{ $value }} entities are quarantined'
-          description: 'Their events are damaged or not supported by this release, or their code has endangered a node. Other entities are not affected.'
-          runbook: docs/runbook.md#parvientitiesquarantined
+          summary: 'Entities of the type {{ $labels.subject }} are quarantined'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviConsumerBehind
-        expr: 'max by (job, namespace, service, consumer) (parvi_consumer_lag_seconds) > 60'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"consumer-behind|stuck-consumer"}) > 0'
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: 'The consumer {{ $labels.consumer }} is {{ $value | humanizeDuration }} behind'
-          description: 'Stored events wait, and what should follow from them does not happen.'
-          runbook: docs/runbook.md#parviconsumerbehind
+          summary: 'The consumer {{ $labels.subject }} is behind'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviConsumerFails
-        expr: 'sum by (job, namespace, service, consumer) (parvi_consumer_held) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"consumer-failed|held-processes|failing-alarms"}) > 0'
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: 'The consumer {{ $labels.consumer }} cannot handle events of {{ $value }} entities'
-          description: 'The later events of these entities wait. Other entities are not affected.'
-          runbook: docs/runbook.md#parviconsumerfails
+          summary: 'Work of {{ $labels.subject }} fails, and waits'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviProcessStepFails
-        expr: 'sum by (job, namespace, service, consumer) (increase(parvi_processes_step_failures_total[10m])) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name="failing-steps"}) > 0'
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: 'Steps of {{ $labels.consumer }} keep failing'
-          description: 'Their processes wait for the next attempt. Another system may be down.'
-          runbook: docs/runbook.md#parviprocessstepfails
+          summary: 'Steps of {{ $labels.subject }} keep failing'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviProcessEffectUnsettled
-        expr: 'sum by (job, namespace, service, consumer) (increase(parvi_processes_unsettled_effects_total[1h])) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name="unsettled-effects"}) > 0'
+        for: 0m
         labels:
           severity: warning
         annotations:
-          summary: 'Processes of {{ $labels.consumer }} have left unsettled effects'
-          description: 'An effect such as a charge may stand although its process has not accounted for it.'
-          runbook: docs/runbook.md#parviprocesseffectunsettled
+          summary: 'Processes of {{ $labels.subject }} have left unsettled effects'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviLimitBehind
-        expr: 'max by (job, namespace, service, limit) (parvi_limit_wait_seconds) > 1800'
-        for: 5m
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name="full-limit"}) > 0'
+        for: 25m
         labels:
           severity: warning
         annotations:
-          summary: 'A step has waited for the limit {{ $labels.limit }} for more than half an hour'
-          description: 'The limit is paused or too low, or attempts that hang have its permits.'
-          runbook: docs/runbook.md#parvilimitbehind
+          summary: 'A step has waited for the limit {{ $labels.subject }} for more than half an hour'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviProcessDoesNotEnd
         expr: 'max by (job, namespace, service, type) (parvi_processes_age_seconds) > 7 * 24 * 3600'
         for: 10m
@@ -156,14 +158,14 @@ groups:
           description: 'Change the limit for a type whose processes are meant to wait longer.'
           runbook: docs/runbook.md#parviprocessdoesnotend
       - alert: ParviConsumerStopped
-        expr: 'max by (job, namespace, service, consumer) (parvi_consumer_stopped) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"stopped-consumer|waiting-alarms"}) > 0'
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: 'The consumer {{ $labels.consumer }} is stopped until an operator resets it'
-          description: 'It has lost its position in a restore or an import. It receives no events and sends no scheduled commands.'
-          runbook: docs/runbook.md#parviconsumerstopped
+          summary: '{{ $labels.subject }} waits until an operator resets it'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviCommandsLate
         expr: 'histogram_quantile(0.9, sum by (job, namespace, service, le, consumer) (rate(parvi_consumer_timer_lateness_seconds_bucket[5m]))) > 5'
         for: 5m
@@ -219,14 +221,14 @@ groups:
           description: 'New connections fail, although the nodes are ready.'
           runbook: docs/runbook.md#parvicertificateexpired
       - alert: ParviTaskFails
-        expr: 'max by (job, namespace, service, instance, task) (max_over_time(parvi_task_failing_seconds{task!~"held/.*"}[1m])) > 120'
-        for: 1m
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name="failing-task"}) > 0'
+        for: 3m
         labels:
           severity: warning
         annotations:
-          summary: 'The task {{ $labels.task }} of {{ $labels.instance }} fails'
-          description: 'The node repeats it. Its /status has the reason.'
-          runbook: docs/runbook.md#parvitaskfails
+          summary: 'A background task of the node {{ $labels.subject }} fails'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviBackupBehind
         expr: 'max by (job, namespace, service) (parvi_backup_age_seconds) > 120 or (max by (job, namespace, service) (parvi_backup_configured) > 0 unless max by (job, namespace, service) (parvi_backup_age_seconds))'
         for: 3m
@@ -282,7 +284,7 @@ groups:
           description: 'Garbage collection slows the node down, and it will run out of memory. Look for a leak in your code, or increase the heap.'
           runbook: docs/runbook.md#parviheapfull
       - alert: ParviCommandsLost
-        expr: 'max by (job, namespace, service) (parvi_risk{name="restored-store"}) > 0'
+        expr: 'max by (job, namespace, service) (parvi_condition{name="restored-store"}) > 0'
         labels:
           severity: critical
         annotations:
@@ -290,7 +292,7 @@ groups:
           description: 'It was restored or has failed over under running nodes. Repeat the lost commands.'
           runbook: docs/runbook.md#parvicommandslost
       - alert: ParviRingUnrepaired
-        expr: 'max by (job, namespace, service) (parvi_risk{name="changed-ring"}) > 0'
+        expr: 'max by (job, namespace, service) (parvi_condition{name="changed-ring"}) > 0'
         for: 10m
         labels:
           severity: warning
@@ -299,7 +301,7 @@ groups:
           description: 'Until then, the loss of one more server can stop the service. Start the repair, and delay all maintenance.'
           runbook: docs/runbook.md#parviringunrepaired
       - alert: ParviRisk
-        expr: 'max by (job, namespace, service, name) (parvi_risk{name!~"restored-store|changed-ring|backup-behind|certificates|kafka-gap|slow-retention"}) > 0'
+        expr: 'max by (job, namespace, service, name) (parvi_condition{severity="risk",name!~"restored-store|changed-ring|backup-behind|certificates|kafka-gap|slow-retention"}) > 0'
         for: 30m
         labels:
           severity: warning
@@ -307,3 +309,10 @@ groups:
           summary: 'The cluster has the risk {{ $labels.name }}'
           description: 'parvi check --risks says what could be lost, and what to change.'
           runbook: docs/runbook.md#parvirisk
+      - alert: ParviCondition
+        expr: 'max by (job, namespace, service, name, severity, subject) (parvi_condition{severity=~"critical|warning",name!~"silent-node|stalled-store|store-silent|quarantined-history|quarantined-code|consumer-failed|held-processes|failing-alarms|consumer-behind|stuck-consumer|failing-steps|unsettled-effects|full-limit|stopped-consumer|waiting-alarms|failing-task|unready-node|failing-writes"}) > 0'
+        for: 10m
+        annotations:
+          summary: 'The cluster has the problem {{ $labels.name }}'
+          description: 'parvi check has the cause and the remedy.'
+          runbook: 'docs/conditions.md#{{ $labels.name }}'

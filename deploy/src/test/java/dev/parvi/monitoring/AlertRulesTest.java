@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +16,8 @@ class AlertRulesTest {
     private static final Path RULES = Path.of("monitoring", "alerts.yaml");
     private static final Path TESTS = Path.of("monitoring", "alerts-test.yaml");
     private static final Path RUNBOOK = Path.of("..", "docs", "runbook.md");
+    private static final Path CONDITIONS = Path.of("..", "docs", "conditions.md");
+    private static final Pattern SELECTED = Pattern.compile("name[=!]~?\"([^\"]+)\"");
     private static final Pattern ALERT = Pattern.compile("(?m)^ +- alert: (\\w+)$");
     private static final Pattern QUERY = Pattern.compile("(?m)^ +expr: (.+)$");
     private static final Pattern FIRED = Pattern.compile("- alertname: (\\w+)\n +eval_time: \\w+\n +exp_alerts:");
@@ -39,11 +42,25 @@ class AlertRulesTest {
                 .contains(alerts.stream()
                         .map(alert -> "alertname: " + alert + "\n")
                         .toList());
-        assertThat(alerts).allSatisfy(alert -> {
-            assertThat(headings).contains("## " + alert);
-            assertThat(Files.readString(RULES))
-                    .contains("runbook: docs/runbook.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
-        });
+        assertThat(Files.readString(RULES).split("- alert: ", -1))
+                .filteredOn(rule -> rule.contains("expr:"))
+                .allSatisfy(rule -> {
+                    var alert = rule.lines().findFirst().orElseThrow();
+                    if (rule.contains("runbook: 'docs/conditions.md#{{ $labels.name }}'")) {
+                        assertThat(rule).contains("parvi_condition{");
+                        var names = SELECTED.matcher(rule)
+                                .results()
+                                .flatMap(found -> Stream.of(found.group(1).split("\\|", -1)))
+                                .toList();
+                        assertThat(names)
+                                .isNotEmpty()
+                                .allSatisfy(name -> assertThat(Files.readAllLines(CONDITIONS))
+                                        .contains("### " + name));
+                    } else {
+                        assertThat(headings).contains("## " + alert);
+                        assertThat(rule).contains("runbook: docs/runbook.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
+                    }
+                });
     }
 
     @Test

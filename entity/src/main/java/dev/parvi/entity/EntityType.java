@@ -97,6 +97,7 @@ public final class EntityType<S extends Message, E extends Message> {
                             ProcessProgress.getDefaultInstance()),
                     new Method(
                             -17, ".Attempt", "", false, ProcessReport.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(-18, ".Settle", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(-15, ".Retry", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(
                             -16, ".Abandon", "", false, StringValue.getDefaultInstance(), Empty.getDefaultInstance()))

@@ -105,6 +105,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
             case ".Advance" -> journal.advance((ProcessTurn) request);
             case ".Attempt" -> TaskReports.decide(waits, (ProcessReport) request);
             case ".Retry" -> journal.retry();
+            case ".Settle" -> Unsettled.settle(state, context.time());
             case ".Abandon" -> journal.abandon(((StringValue) request).getValue());
             case ".Wake" -> waits.wake((ProcessTurn) request, state.getParentsCount() > 0);
             case ".Resume" -> waits.wake((ProcessTurn) request, false);
@@ -156,7 +157,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setWaitsFor(state.getProgress())
                 .setHeld(state.getHold().getReason())
                 .addAllUnsettled(Unsettled.shown(state))
-                .setUnsettledTotal(state.getUnsettledTotal())
+                .setUnsettledTotal(Unsettled.count(state))
                 .setCancelRequested(state.getCancelRequested());
         var awaited = state.getWait().getCall();
         if (awaited.hasJoin()) info.setWaitsFor(Tasks.describeWait(state));

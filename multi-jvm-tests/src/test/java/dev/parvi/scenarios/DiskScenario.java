@@ -10,6 +10,7 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.harness.ConditionJudge;
 import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -76,6 +77,7 @@ final class DiskScenario {
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws Exception {
         try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
             slowDownAndFill(cluster);
+            ConditionJudge.requireNoProblem(cluster.nodes());
             failWrites(cluster);
             run.apply(Fault.mendDisk(), Fault.restart("A", "B", "C"));
 
@@ -101,6 +103,8 @@ final class DiskScenario {
         for (var node : cluster.nodes())
             assertThat(TestNode.send("GET", node.url() + "/account/e0", "").statusCode())
                     .isEqualTo(200);
+        ConditionJudge.requireProblemOf(ConditionJudge.subjectOf(cluster.node("A")), cluster.nodes());
+
         cluster.apply(Fault.clearDisk());
         await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(answers(cluster, SHORT)).containsOnly(200));

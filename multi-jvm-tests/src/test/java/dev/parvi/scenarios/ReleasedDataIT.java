@@ -1,6 +1,5 @@
 package dev.parvi.scenarios;
 
-import java.util.concurrent.Callable;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -28,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -320,12 +320,13 @@ class ReleasedDataIT {
     }
 
     /** On a busy machine, the processes that were under way can take many minutes. So the time limit applies to each change of the answers. */
-private void awaitTimersAndProcesses(TestNode node) throws Exception {
-    Callable<List<String>> missing = () -> differences(node, row -> row.has(AFTER_TIMER));
-    for (var left = missing.call(); !left.isEmpty(); ) left = eventually().until(missing, Predicate.not(left::equals));
-}
+    private void awaitTimersAndProcesses(TestNode node) throws Exception {
+        Callable<List<String>> missing = () -> differences(node, row -> row.has(AFTER_TIMER));
+        for (var left = missing.call(); !left.isEmpty(); )
+            left = eventually().until(missing, Predicate.not(left::equals));
+    }
 
-/** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
+    /** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
     private void requireEndsOfWires(TestNode node) throws IOException {
         var api = NodeApi.of(node);
         TestNode.send("POST", node.url() + "/wire/waiting/approve", "{}");

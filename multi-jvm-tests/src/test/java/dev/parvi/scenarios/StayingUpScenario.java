@@ -15,6 +15,7 @@ import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestSettings;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.harness.ConditionJudge;
 import dev.parvi.testkit.harness.FaultRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,10 +25,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -212,6 +215,7 @@ final class StayingUpScenario {
     private void underLoad(TestCluster cluster, Runnable faults) throws Exception {
         awaitService(cluster, running(cluster));
         try (var run = FaultRun.withDeposits(cluster, CLIENTS, ENTITIES)) {
+            ConditionJudge.requireNoProblem(cluster.nodes());
             faults.run();
             run.awaitProgress();
 
@@ -256,6 +260,8 @@ final class StayingUpScenario {
     private static void requireLossOfOne(
             TestCluster cluster, Runnable fault, Runnable repair, List<String> sick, String cause) {
         var all = running(cluster);
+        var subjects = sick.stream()
+                .collect(Collectors.toMap(each -> each, each -> ConditionJudge.subjectOf(cluster.node(each))));
         fault.run();
         var begun = System.nanoTime();
         await().atMost(WAIT_MAX).until(() -> !running(cluster).equals(all));
@@ -264,6 +270,11 @@ final class StayingUpScenario {
         assertThat(lost).hasSize(1).isSubsetOf(sick);
         var name = lost.get(0);
         assertThat(cluster.node(name).exitCode()).isEqualTo(REMOVED);
+        ConditionJudge.requireProblemOf(
+                Objects.requireNonNull(subjects.get(name)),
+                survivors.stream().map(cluster::node).toList());
+        System.out.println("a condition names " + name + " after "
+                + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s");
         awaitService(cluster, survivors);
         print("the loss of " + name + " (" + cause + ")", begun);
         for (var survivor : survivors) {
@@ -284,6 +295,7 @@ final class StayingUpScenario {
         repair.run();
         assertThat(restart).succeedsWithin(WAIT_MAX);
         assertThat(running(cluster)).isEqualTo(all);
+        ConditionJudge.requireNoProblem(cluster.nodes());
     }
 
     /** A node ends if it cannot open its store. */

@@ -3,13 +3,17 @@ package dev.parvi.runtime;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.NodeName;
+import dev.parvi.runtime.conditions.ConditionWatch;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.console.Console;
 import dev.parvi.runtime.console.ConsoleSettings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ConsumerLag;
 import dev.parvi.runtime.consumers.ProcessAdmin;
+import dev.parvi.runtime.consumers.Timelines;
+import dev.parvi.runtime.consumers.WorkConditions;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.management.ConsumerRoutes;
@@ -26,6 +30,7 @@ import dev.parvi.runtime.management.RetentionRoutes;
 import dev.parvi.runtime.management.TimelineRoutes;
 import dev.parvi.runtime.risks.RiskWatch;
 import java.net.URI;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
 
@@ -43,8 +48,10 @@ final class ManagementPort {
         return server;
     }
 
-    /** Returns the tests of risks, which the caller starts. */
-    static RiskWatch serve(
+    /** The regular work behind the routes, which the caller starts. */
+    record Watches(RiskWatch risks, ConditionWatch conditions, ConsumerLag lag) {}
+
+    static Watches serve(
             NodeComponents node,
             ServedCode code,
             ConsumerAdmin positions,
@@ -58,18 +65,33 @@ final class ManagementPort {
                 .setAddress(Cluster.get(node.system()).selfMember().address().toString())
                 .setManagement(node.managementUrlForNodes())
                 .build();
-        var risks =
-                new RiskWatch(node, self, all.http(), all.risks(), code.types(), positions, code.connectors()::risks);
-        new ManagementRoutes(node, readiness, liveness, risks::open).addTo(server);
+        // The watch of conditions needs the risks, and both answer other nodes through one actor.
+        var created = new CompletableFuture<ConditionWatch>();
+        var risks = new RiskWatch(
+                node,
+                self,
+                all.http(),
+                all.risks(),
+                code.types(),
+                positions,
+                code.connectors()::risks,
+                () -> created.join().ofThisNode());
+        var lag = new ConsumerLag(Cluster.get(node.system()), positions, processes);
+        var work = new WorkConditions(code.consumers(), node.store(), positions, processes, node.failures());
+        var conditions = new ConditionWatch(node, readiness, risks, work, lag);
+        created.complete(conditions);
+        new ManagementRoutes(node, readiness, liveness, risks::open, conditions).addTo(server);
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
-            new ExplainRoutes(node, risks.explainer(), snapshots, positions, processes, code.types()).addTo(server);
+            var timelines = new Timelines(code.consumers(), node.store(), System::nanoTime);
+            new ExplainRoutes(node, risks.explainer(), positions, processes, timelines, conditions, code.types())
+                    .addTo(server);
             server.onSlow("GET", "/risks", request -> ExplainRoutes.json(risks.test()));
             Supplier<String> obstacle = () -> RetentionTask.obstacle(node, RetentionTask.isRestored(node.store()));
             new RetentionRoutes(node.store(), code.types(), obstacle).addTo(server);
             new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new DeletionRoutes(code.entities(), node, snapshots).addTo(server);
-            new ConsumerRoutes(positions, processes).addTo(server);
+            new ConsumerRoutes(positions, processes, node.failures()).addTo(server);
             new ProcessRoutes(processes).addTo(server);
             new LimitRoutes(node.limits()).addTo(server);
             new QuarantineRoutes(node.inStore()).addTo(server);
@@ -77,7 +99,7 @@ final class ManagementPort {
             console(node, all.console()).addTo(server);
         }
         server.start();
-        return risks;
+        return new Watches(risks, conditions, lag);
     }
 
     private static Console console(NodeComponents node, ConsoleSettings settings) {

@@ -26,11 +26,11 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.config.StartLog;
-import dev.parvi.runtime.consumers.AlarmFindings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.consumers.NodeLimits;
 import dev.parvi.runtime.consumers.ProcessAdmin;
+import dev.parvi.runtime.consumers.RecentFailures;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.health.WarmUp;
@@ -50,6 +50,7 @@ import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.sharding.SkippedLoads;
 import dev.parvi.traces.Traces;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -200,7 +201,7 @@ final class NodeStarter {
                 limits.limits(),
                 clients,
                 backup.orElse(null),
-                new AlarmFindings(code.types(), store),
+                new RecentFailures(InstantSource.system()),
                 code.typeNames(),
                 opened.unservedTypes());
         return join(
@@ -297,7 +298,7 @@ final class NodeStarter {
                 EventStoreExtension.of(system).snapshots());
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
-        var risks = ManagementPort.serve(node, code, positions, processes, readiness, liveness, all);
+        var watches = ManagementPort.serve(node, code, positions, processes, readiness, liveness, all);
 
         var inFolder = entry.register(node.contactPoint());
         var shutdown = new GracefulShutdown(node, readiness);
@@ -339,11 +340,12 @@ final class NodeStarter {
         tasks.backUp(shutdown);
         tasks.whenAdmitted("process-check-start", () -> tasks.checkProcesses(code));
         tasks.whenAdmitted(
-                "alarm-findings-start",
-                () -> node.alarms().start().ifPresent(task -> termination.thenRun(task::close)));
-        tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
+                "conditions-start",
+                () -> termination.thenRun(watches.conditions().start()::close));
+        tasks.whenAdmitted(
+                "risks-start", () -> termination.thenRun(watches.risks().start()::close));
         tasks.watchOtherNodes(readiness);
-        tasks.updateMetrics(readiness, positions, processes);
+        tasks.updateMetrics(readiness, watches.lag());
         entry.join(node.contactPoint(), FormationSettings.seedNodes(config));
         if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
 

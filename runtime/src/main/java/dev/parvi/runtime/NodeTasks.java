@@ -19,10 +19,8 @@ import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StaleLockBreaker;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.config.StartFailure;
-import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ConsumerLag;
 import dev.parvi.runtime.consumers.Consumers;
-import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.StoreGeneration;
@@ -118,13 +116,13 @@ final class NodeTasks {
                 StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), watch, system)::close);
     }
 
-    void updateMetrics(Readiness readiness, ConsumerAdmin positions, ProcessAdmin processes) {
+    void updateMetrics(Readiness readiness, ConsumerLag lag) {
         var entities = node.entities();
         termination.thenRun(
                 NodeMetricsUpdater.start(cluster, readiness, entities, node.store(), node.clients())::close);
         termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "shard-counter", entities::countShards)::close);
         termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "task-metrics", new TaskMetrics()::update)::close);
-        termination.thenRun(ConsumerLag.start(cluster, positions, processes, System::currentTimeMillis)::close);
+        termination.thenRun(lag.start(System::currentTimeMillis)::close);
     }
 
     /** Logs what this node's code would change for waiting processes. */
@@ -181,7 +179,8 @@ final class NodeTasks {
                 code.entities(),
                 idBytesMax,
                 node.limits(),
-                node.entities().runningCode());
+                node.entities().runningCode(),
+                node.failures());
         node.entities().onStored(started::onStored);
         node.entities().runTurns(started.turns());
         node.restores().onGeneration(role -> started.restart());

@@ -42,7 +42,10 @@ final class EntityRecovery {
 
     /** Quarantines the entity if its snapshot or an event could not be applied. */
     void onCompleted() {
-        if (unreadable == null) return;
+        if (unreadable == null) {
+            if (!isQuarantined) quarantine.onRecovered(persistenceId);
+            return;
+        }
         var reason = unreadable instanceof CommandPipeline.Unreplayable unreplayable
                 ? unreplayable.reason()
                 : String.valueOf(unreadable);

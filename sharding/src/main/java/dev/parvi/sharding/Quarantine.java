@@ -1,15 +1,22 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.conditions.ConditionKind;
+import dev.parvi.core.conditions.Conditions;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.Condition;
+import dev.parvi.sharding.explain.Explainer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the entities of this node that could not be recovered, with the reason. Entries expire after a while. Replaying such an entity for
- * each command would only waste time.
+ * Holds the entities of this node that could not be recovered, with the reason. Replaying such an entity for each command would only waste time, so
+ * it is loaded again only after a pause.
  */
 final class Quarantine {
     /** The outcome that callers receive. It does not contain the reason, which may name files and servers and is only for the log. */
@@ -18,6 +25,8 @@ final class Quarantine {
 
     /** The maximum number of entries. The reasons of further entities are not kept, and each of their commands replays the events again. */
     private static final int ENTITIES_MAX = 10_000;
+
+    private static final Duration SHOWN_FOR = Duration.ofHours(1);
 
     private final Map<String, Case> cases = new ConcurrentHashMap<>();
     private final Duration retryAfter;
@@ -36,10 +45,35 @@ final class Quarantine {
     @Nullable
     String reason(String persistenceId) {
         var entry = cases.get(persistenceId);
-        if (entry == null) return null;
-        if (!entry.isOver()) return entry.reason();
-        cases.remove(persistenceId, entry);
-        return null;
+        return entry == null || entry.isOver() ? null : entry.reason();
+    }
+
+    /** Forgets the entity, because its history was read. */
+    void onRecovered(String persistenceId) {
+        cases.remove(persistenceId);
+    }
+
+    /** Returns the conditions of the types with such entities. An entity that has moved to another node is never loaded here again, so old cases are dropped. */
+    List<Condition> conditions() {
+        cases.values().removeIf(each -> System.nanoTime() - each.untilNanos() > SHOWN_FOR.toNanos());
+        var byType = cases.entrySet().stream()
+                .collect(Collectors.groupingBy(
+                        each -> EntityName.parse(each.getKey()).type()));
+        return byType.entrySet().stream()
+                .flatMap(type -> Conditions.examplesOf(
+                        type.getValue().stream()
+                                .limit(Conditions.EXAMPLES_MAX)
+                                .map(each -> ConditionKind.QUARANTINED_HISTORY
+                                        .of(
+                                                type.getKey(),
+                                                each.getKey() + " cannot be rebuilt from its events: "
+                                                        + Explainer.shortened(
+                                                                each.getValue().reason()) + ".")
+                                        .addEntities(each.getKey()))
+                                .toList(),
+                        type.getValue().size())
+                        .stream())
+                .toList();
     }
 
     /** Sends {@link End} to the actor when its entry expires. A receive timeout would never pass while clients keep retrying. */

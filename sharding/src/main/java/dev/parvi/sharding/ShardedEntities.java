@@ -15,6 +15,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.process.ProcessEntity;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
@@ -318,9 +319,16 @@ public final class ShardedEntities implements EntityClient {
      *
      * @param self the name of this node
      * @param risks tests this node, and must not fail
+     * @param conditions returns the conditions of this node, and must not block
      */
-    public Explainer explainer(NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
-        return Explainer.start(system, new LocalEntities(), self, risks);
+    public Explainer explainer(
+            NodeName self, Supplier<CompletableFuture<NodeRisks>> risks, Supplier<List<Condition>> conditions) {
+        return Explainer.start(system, new LocalEntities(), self, risks, conditions);
+    }
+
+    /** Returns the conditions of the entities that this node cannot rebuild. */
+    public List<Condition> quarantinedHistories() {
+        return node.quarantine().conditions();
     }
 
     /** Returns the entity counters of this node. */

@@ -70,6 +70,7 @@ class MetricsReferenceTest {
             StoreMetrics.onStored(1, 1, 1);
             NodeMetrics.onRemoved(true);
             NodeMetrics.showRisk("no-backup", true);
+            new ConditionMetrics().show(List.of(new ConditionMetrics.Labels("held-processes", "warning", "wire")));
             NodeMetrics.onTaskTaken(1);
             new NodeMetrics()
                     .show(new NodeMetrics.Figures(

@@ -92,7 +92,7 @@ final class LimitTest extends ErrandFixture {
         IntStream.range(0, 100).forEach(n -> start("big" + n));
         start("small0", "small1", "card");
         assertThat(errands.get("big99").getWaitsFor())
-                .isEqualTo("the step \"charge\": attempt 1 is queued in the limit provider");
+                .isEqualTo("the step \"charge\": attempt 1 is queued, under the limit provider");
         entities.advance(ofSeconds(6));
 
         assertThat(log)

@@ -5,6 +5,7 @@ import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.time.Moment;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
@@ -104,6 +105,19 @@ public final class ActionLog {
                 .toBuilder();
         fence.getOutcomeBuilder().setRevision(place);
         return fence.build();
+    }
+
+    /** Records that an operator skips an event. The entry has no action, and is removed with the event like every other. */
+    public static CompletableFuture<Void> recordSkip(
+            Logs logs, String consumer, Logs.Entry event, String failure, long millis) {
+        var log = DataKind.STEPS.logOf(consumer, event.log());
+        var skip = entry(
+                PlannedSteps.newBuilder().setSkippedAfter(failure).build(),
+                Long.toString(event.shownRevision()),
+                millis);
+        return Futures.repeat(() -> logs.head(log)
+                .thenCompose(head -> logs.append(log, head, List.of(skip)))
+                .thenApply(isStored -> !isStored));
     }
 
     /** Returns whether the log has had only fences up to this entry. */

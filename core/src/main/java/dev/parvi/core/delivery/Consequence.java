@@ -6,9 +6,11 @@ import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.PlannedSteps;
 import dev.parvi.protobuf.StepResult;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Something that a consumer has recorded in its {@link ActionLog} because of an event. */
 public sealed interface Consequence {
@@ -27,6 +29,9 @@ public sealed interface Consequence {
      */
     record Step(String name, List<StepResult> results, long millis) implements Consequence {}
 
+    /** An operator has skipped the event after this failure. */
+    record Skipped(String failure, long millis) implements Consequence {}
+
     /** Reads the consequences of an event, in the order in which they were recorded. */
     static CompletableFuture<List<Consequence>> of(Logs logs, String consumer, Logs.Entry event) {
         var log = DataKind.STEPS.logOf(consumer, event.log());
@@ -37,22 +42,26 @@ public sealed interface Consequence {
                 .thenApply(found -> {
                     var all = PlannedSteps.newBuilder();
                     var times = new HashMap<String, Long>();
+                    var skips = new ArrayList<Consequence>();
                     for (var entry : found) {
                         var planned = entry.payload(PlannedSteps.getDefaultInstance());
                         planned.getResultsList()
                                 .forEach(result -> times.put(
                                         result.getName(), entry.event().getTimeMillis()));
                         all.mergeFrom(planned);
+                        if (planned.hasSkippedAfter())
+                            skips.add(new Skipped(
+                                    planned.getSkippedAfter(), entry.event().getTimeMillis()));
                     }
-                    return all.getStepsList().stream()
+                    var actions = all.getStepsList().stream()
                             .map(step -> of(
                                     step,
                                     all.getResultsList(),
                                     times.getOrDefault(step.getName(), 0L),
                                     consumer,
                                     event))
-                            .distinct()
-                            .toList();
+                            .distinct();
+                    return Stream.concat(actions, skips.stream()).toList();
                 });
     }
 

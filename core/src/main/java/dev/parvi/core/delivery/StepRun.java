@@ -97,7 +97,8 @@ final class StepRun {
 
             if (!recorded.contains(own)) {
                 if (own.hasFailure())
-                    delivery.run(() -> host.observer().onGivenUp(context.key(), step.toString(), own.getFailure()));
+                    delivery.run(() -> host.observer()
+                            .onGivenUp(context.stored().log(), context.key(), step.toString(), own.getFailure()));
                 actions.add(List.of(), List.of(own), null);
                 return false;
             }

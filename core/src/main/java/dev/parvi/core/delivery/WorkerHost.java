@@ -132,6 +132,15 @@ public interface WorkerHost {
 
     Observer observer();
 
+    /** How an attempt of a step has ended. */
+    enum AttemptEnd {
+        /** With a result or a rejection. */
+        ANSWERED,
+        /** With a failure, after which another attempt follows. */
+        FAILED,
+        GIVEN_UP
+    }
+
     /** Receives what belongs in the log and in the metrics. */
     interface Observer {
         /** Reports the start of an attempt to deliver an event. */
@@ -157,7 +166,14 @@ public interface WorkerHost {
         default void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {}
 
         /** Reports that the last attempt of a step has failed. */
-        default void onGivenUp(String event, String step, String reason) {}
+        default void onGivenUp(String entity, String event, String step, String reason) {}
+
+        /**
+         * Reports the end of an attempt of a step of a process, unless the step has ended at its first attempt without giving up.
+         *
+         * @param place the place of the step in the journal
+         */
+        default void onAttemptEnded(String process, int place, String step, AttemptEnd end) {}
 
         /**
          * Reports a failed attempt of a step of a process.

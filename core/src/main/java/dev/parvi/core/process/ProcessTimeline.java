@@ -79,9 +79,13 @@ public final class ProcessTimeline {
 
     /** Reads the latest events of a process that has this state. */
     public static CompletableFuture<ProcessTimeline> read(Logs logs, String process, ProcessState state) {
+        return read(logs, process, state, EVENTS_MAX);
+    }
+
+    static CompletableFuture<ProcessTimeline> read(Logs logs, String process, ProcessState state, int eventsMax) {
         var timeline = new ProcessTimeline(state);
         return logs.head(process)
-                .thenCompose(head -> LogPages.scan(logs, process, Math.max(1, head - EVENTS_MAX), head, entry -> {
+                .thenCompose(head -> LogPages.scan(logs, process, Math.max(1, head - eventsMax), head, entry -> {
                     timeline.add(
                             StoredCalls.eventIn(entry), timestamp(entry.event().getTimeMillis()));
                     return true;
@@ -156,6 +160,8 @@ public final class ProcessTimeline {
                     lines.add(line(timestamp(each.getTimeMillis()), describe(each)));
             if (place < state.getCallsCount() && isShown(state.getCalls(place))) lines.add(lineOf(place));
         }
+        for (var effect : state.getSettledList())
+            lines.add(line(state.getSettledAt(), "marked as settled: " + Unsettled.describe(effect)));
         for (var effect : state.getUnsettledList())
             lines.add(line(effect.getTime(), "unsettled: " + Unsettled.describe(effect)));
         // Without its events, a call has the time of its turn, which an operator may have continued much later.
@@ -175,7 +181,7 @@ public final class ProcessTimeline {
                 && (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST);
     }
 
-    private ProcessLine lineOf(int place) {
+    ProcessLine lineOf(int place) {
         var call = state.getCalls(place);
         var course = courses.get(new Identity(place, call));
         var line = course == null ? ProcessLine.newBuilder() : course.line.clone();

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
 import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.Rejection;
@@ -148,7 +149,10 @@ final class StepCode {
         var report = TaskCommands.reportOn(scope.start().state(), call)
                 .setKind(ProcessReport.Kind.ENDED)
                 .setProgress(progress.end());
-        if (!outcome.hasRejection() || outcome.getRejects()) return report.setOutcome(outcome);
+        if (!outcome.hasRejection() || outcome.getRejects()) {
+            if (call.getAttempts() > 0) observe(AttemptEnd.ANSWERED);
+            return report.setOutcome(outcome);
+        }
         var asked = retryAfter();
         if (asked.isPresent())
             return report.setKind(ProcessReport.Kind.INTERRUPTED)
@@ -162,8 +166,13 @@ final class StepCode {
                                 + outcome.getRejection().getMessage(),
                         number == 1 || isLast ? thrown : null,
                         isLast);
+        observe(isLast ? AttemptEnd.GIVEN_UP : AttemptEnd.FAILED);
         report.setFailure(withRootCause(outcome.getRejection().getMessage()));
         return isLast ? report.setOutcome(outcome) : report.setPauseMillis(pause().toMillis());
+    }
+
+    private void observe(AttemptEnd end) {
+        host.observer().onAttemptEnded(scope.start().entity(), call.getPlace(), Calls.describe(call), end);
     }
 
     /** The outer exception often names only the call that has failed. */

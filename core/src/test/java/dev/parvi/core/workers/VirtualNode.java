@@ -394,7 +394,7 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
-    public void onGivenUp(String event, String step, String reason) {
+    public void onGivenUp(String entity, String event, String step, String reason) {
         log.add(step + ": " + reason);
     }
 

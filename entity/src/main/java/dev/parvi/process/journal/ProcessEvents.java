@@ -52,7 +52,11 @@ public final class ProcessEvents {
                 if (state.hasHold()) state.getHoldBuilder().clearFinalMessage();
             }
             case JOINED -> state.addParents(event.getJoined().getParent());
-            case REPORTED -> state.setProgress(event.getReported().getProgress());
+            case REPORTED -> {
+                state.setProgress(event.getReported().getProgress());
+                if (event.getReported().hasSettledAt())
+                    Unsettled.onSettled(state, event.getReported().getSettledAt());
+            }
             case ENDED -> end(state, event.getEnded());
             case FORGOTTEN -> state.clearForgetsBy();
             case COUNTED -> EarlierUses.count(state);

@@ -180,7 +180,7 @@ public final class Tasks {
                 + (task.hasClaim()
                         ? " runs or is among the next"
                         : task.getDueMillis() > 0 ? " follows after a pause" : " is queued")
-                + (task.hasLimit() ? " in the limit " + task.getLimit().getName() : "")
+                + (task.hasLimit() ? ", under the limit " + task.getLimit().getName() : "")
                 + describeProgress(step);
     }
 

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEndedOrBuilder;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.UnsettledEffect;
 import java.time.Instant;
@@ -84,6 +86,29 @@ public final class Unsettled {
                 .addAllUnsettled(kept)
                 .addAllUnsettled(added)
                 .setUnsettledTotal(state.getUnsettledTotal() + added.size());
+    }
+
+    /** Returns the number of effects that no operator has marked as settled. */
+    public static int count(ProcessState state) {
+        return state.getUnsettledTotal() - state.getSettledTotal();
+    }
+
+    /** Returns the event that marks all effects so far as settled, or none if there is no effect. */
+    public static List<ProcessEvent> settle(ProcessState state, Instant now) {
+        if (count(state) == 0) return List.of();
+        var report =
+                ProcessReported.newBuilder().setProgress(state.getProgress()).setSettledAt(Calls.timestamp(now));
+        return List.of(ProcessEvent.newBuilder().setReported(report).build());
+    }
+
+    /** A parent decides by the total whether effects may stand. An operator's mark must not change that decision, so the total stays. */
+    static void onSettled(ProcessState.Builder state, Timestamp time) {
+        var effects = last(state.getUnsettledList(), SHOWN_MAX);
+        state.clearUnsettled()
+                .clearSettled()
+                .addAllSettled(effects)
+                .setSettledAt(time)
+                .setSettledTotal(state.getUnsettledTotal());
     }
 
     public static List<UnsettledEffect> shown(ProcessState state) {

@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.alarms.AlarmWorker;
+import dev.parvi.core.delivery.ActionLog;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -318,7 +319,7 @@ public final class ConsumerAdmin {
         }
     }
 
-    private List<HeldView> views(String consumer, List<HeldEntity> all) {
+    List<HeldView> views(String consumer, List<HeldEntity> all) {
         var isRestored = !all.isEmpty() && revisions.isRestored().join();
         // The reasons of a purge are Parvi's own sentences.
         var erasable = all.stream()
@@ -359,6 +360,30 @@ public final class ConsumerAdmin {
         var place = new ShownRevision(revision).place();
         if (revision != 0 && revisions.at(entity, place).join() != revision) return false;
         return positions.resolve(consumer, entity, place, resolution).join();
+    }
+
+    /** Leaves out the held event of an entity, and records that for its timeline. Returns whether the consumer holds it. */
+    public boolean skip(String consumer, String entity, long revision) {
+        var position = new PositionLog(
+                        store, consumer, positions.workerOf(consumer, entity).join())
+                .read()
+                .join();
+        // The worker records later events as soon as it sees the resolution, and the records must be in the order of
+        // their events.
+        held(consumer, entity, position)
+                .map(PendingEvents::getHeld)
+                .filter(held -> held.getRevision() == revision)
+                .ifPresent(held -> recordSkip(consumer, held));
+        return resolve(consumer, entity, revision, Positions.Resolution.SKIP);
+    }
+
+    /** No purge would find the record of an event that is removed or erased, so such an event gets none. */
+    private void recordSkip(String consumer, HeldView held) {
+        var place = new ShownRevision(held.getRevision()).place();
+        if (ErasedEvents.of(store, List.of(held.getEntity())).join().contains(held.getEntity(), place)) return;
+        for (var event : store.read(held.getEntity(), place, place, 1).join())
+            ActionLog.recordSkip(store, consumer, event, held.getFailure(), System.currentTimeMillis())
+                    .join();
     }
 
     /**

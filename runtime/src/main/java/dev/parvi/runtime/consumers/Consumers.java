@@ -163,7 +163,8 @@ public final class Consumers {
             List<Entity<?, ?>> entities,
             int idBytesMax,
             Limits limits,
-            RunningCode code) {
+            RunningCode code,
+            RecentFailures failures) {
         var byType = new HashMap<String, Entity<?, ?>>();
         entities.forEach(entity -> byType.put(entity.type().name(), entity));
         var threads = Executors.newCachedThreadPool(Daemons.numbered("parvi-consumer"));
@@ -185,6 +186,7 @@ public final class Consumers {
                         new StepThreads(),
                         limits,
                         code,
+                        failures,
                         Cluster.get(system)),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),

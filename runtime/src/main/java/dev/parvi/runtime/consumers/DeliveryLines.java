@@ -1,9 +1,11 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.membership.CodeSubject;
 import dev.parvi.core.timers.Schedule;
@@ -20,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Writes what the deliveries of a consumer, or the turns of a process, report to the log, the metrics and the traces. */
+/** Writes what the deliveries of a consumer, or the turns of a process, report to the log, the metrics, the traces and the recent failures. */
 class DeliveryLines implements WorkerHost.Observer {
     static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
     private static final int ADVICE_MAX = 100;
@@ -28,10 +30,12 @@ class DeliveryLines implements WorkerHost.Observer {
     final String consumer;
     final ConsumerMetrics metrics;
     private final RunningCode running;
+    private final RecentFailures failures;
     private final Set<String> advice = ConcurrentHashMap.newKeySet();
 
-    DeliveryLines(String consumer, RunningCode running) {
-        this.running = running;
+    DeliveryLines(String consumer, NodeHost.Shared shared) {
+        this.running = shared.code();
+        this.failures = shared.failures();
         this.consumer = consumer;
         this.metrics = ConsumerMetrics.of(consumer);
     }
@@ -40,6 +44,13 @@ class DeliveryLines implements WorkerHost.Observer {
     @Override
     public void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {
         metrics.onRejected(isAwaited);
+        var sender = command.origin().event().map(Origin.Event::entity).orElse(command.entity());
+        failures.onGivenUp(
+                ConditionKind.COMMAND_REJECTED,
+                consumer,
+                sender,
+                command.entity() + " has rejected " + command.method().name() + " for " + sender + " with "
+                        + rejection.code() + ".");
         LOG.atLevel(isAwaited ? Level.INFO : Level.WARN)
                 .log(
                         "{} has rejected {} with {}{}; sent for {}",
@@ -61,8 +72,15 @@ class DeliveryLines implements WorkerHost.Observer {
     }
 
     @Override
-    public void onGivenUp(String event, String step, String reason) {
+    public void onAttemptEnded(String process, int place, String step, AttemptEnd end) {
+        failures.onAttemptEnded(consumer, process, place, step, end);
+    }
+
+    @Override
+    public void onGivenUp(String entity, String event, String step, String reason) {
         metrics.onFailed();
+        failures.onGivenUp(
+                ConditionKind.STEP_GIVEN_UP, consumer, entity, "For " + entity + ", " + step + " has given up.");
         LOG.warn("Consumer {} gives up {} for {}: {}", consumer, step, event, reason.replaceAll("\\p{Cntrl}", "?"));
     }
 

@@ -54,6 +54,7 @@ class NodeHost implements TurnHost {
             StepThreads steps,
             Limits limits,
             RunningCode code,
+            RecentFailures failures,
             Cluster cluster) {}
 
     static Moment now() {

@@ -28,7 +28,7 @@ final class NodeTurns implements ShardedEntities.Turns {
         for (var consumer : shared.consumers()) {
             var type = consumer.type().name();
             if (consumer instanceof DurableProcess<?, ?> process) {
-                var lines = new DeliveryLines(process.name(), shared.code());
+                var lines = new DeliveryLines(process.name(), shared);
                 lines.metrics.expectUnsettled();
                 byType.put(
                         type,

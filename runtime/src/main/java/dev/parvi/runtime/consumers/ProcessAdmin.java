@@ -9,6 +9,7 @@ import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.process.HoldAdvice;
+import dev.parvi.core.process.ProcessConditions;
 import dev.parvi.core.process.ProcessTimeline;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandOutcome;
@@ -24,7 +25,9 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.Unsettled;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.HeldView;
+import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessProgress;
@@ -88,8 +91,13 @@ public final class ProcessAdmin {
 
     /** Like {@link #list}, for the processes with unsettled effects, whatever their status is. */
     public ProcessesView listUnsettled(String type, Instant before, String cursor) {
-        var query = ListQuery.of(client, process(type).type()).where("unsettled.succeeded", true, false);
-        return page(query.orderBy("startedAt"), before, cursor);
+        return page(unsettledOf(type), before, cursor);
+    }
+
+    private ListQuery unsettledOf(String type) {
+        return ListQuery.of(client, process(type).type())
+                .where("unsettled.succeeded", true, false)
+                .orderBy("startedAt");
     }
 
     private ProcessesView page(ListQuery query, Instant before, String cursor) {
@@ -134,6 +142,10 @@ public final class ProcessAdmin {
                     .build()));
         }
         timeline.currentWait().ifPresent(view::setWait);
+        var awaited = state.getWait().getCall();
+        if (awaited.getKind() == ProcessCall.Kind.SIGNAL)
+            view.addAllAwaitedSignals(List.of(awaited.getName().split(Calls.OR, -1)));
+        view.addAllAwaitedSignals(awaited.getJoin().getSignalsList());
         return view.addAllLines(timeline.lines()).addAllLines(signals).build();
     }
 
@@ -141,6 +153,20 @@ public final class ProcessAdmin {
     public ProcessState storedState(String type, String id) {
         return (ProcessState)
                 replayer.at(process(type).entity(), id, StateReplayer.NOW).state();
+    }
+
+    /** Returns the conditions of a process in this state. Reads the store. */
+    public List<Condition> conditionsOf(String process, ProcessState state) {
+        return StateReplayer.join(ProcessConditions.of(logs, process, state));
+    }
+
+    /** Returns the oldest processes with unsettled effects, from the index alone. */
+    List<String> unsettled(String type, int max) {
+        var query = unsettledOf(type).limit(max);
+        return Failures.await(query.page("")).ids().stream()
+                .distinct()
+                .map(id -> new EntityName(type, id).text())
+                .toList();
     }
 
     /** A process that is held because its messages have changed must still be shown. */
@@ -220,6 +246,11 @@ public final class ProcessAdmin {
     public void cancel(String type, String id) {
         require(ask(type, id, ProcessService.CANCEL));
         resolve(type, id, Positions.Resolution.RETRY);
+    }
+
+    /** Marks the unsettled effects of a process as settled. */
+    public void settle(String type, String id) {
+        require(ask(type, id, ".Settle"));
     }
 
     /** Ends the wait, or the function or compensation that is held. */

@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.alarms.AlarmWorker;
+import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.delivery.Consequence;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
@@ -19,6 +20,7 @@ import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.journal.ProcessEvents;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.Timeline;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class Timelines {
     private static final int CAUSES_MAX = 50;
     private static final int ENTRIES_MAX = 200;
+    private static final int LATEST_EVENTS = 10;
     private static final Duration TIME_MAX = Duration.ofSeconds(5);
 
     private final List<EventConsumer<?>> consumers;
@@ -69,6 +72,45 @@ public final class Timelines {
      */
     public Optional<Timeline> of(String entity, long revision) {
         return commands.at(entity, revision).map(asked -> new Search().around(asked));
+    }
+
+    /** Returns what consumers have given up for the latest events of an entity. The subject of each condition is the entity. */
+    public List<Condition> givenUpFor(String entity) {
+        var head = store.head(entity).join();
+        var search = new Search();
+        for (var event : store.read(entity, Math.max(1, head - LATEST_EVENTS + 1), Math.max(1, head), LATEST_EVENTS)
+                .join()
+                .reversed()) search.follow(event);
+        return search.waiting.stream()
+                .map(Found::entry)
+                .flatMap(entry -> givenUp(entity, entry).stream())
+                .toList();
+    }
+
+    private static Optional<Condition> givenUp(String entity, TimelineEntry entry) {
+        var start = "For its event " + entry.getCauseRevision() + ", ";
+        var end = entry.getDetail() + ".";
+        var found = switch (entry.getKind()) {
+            case STEP_FAILED ->
+                ConditionKind.STEP_GIVEN_UP.of(
+                        entity,
+                        start + "the step " + entry.getName() + " of " + entry.getConsumer() + " has given up: " + end);
+            case SKIPPED ->
+                ConditionKind.EVENT_SKIPPED.of(
+                        entity,
+                        "Its event " + entry.getCauseRevision() + " was skipped after " + entry.getConsumer()
+                                + " had failed: " + end);
+            case REJECTED ->
+                ConditionKind.COMMAND_REJECTED
+                        .of(
+                                entity,
+                                start + entry.getEntity() + " has rejected " + entry.getName() + " of "
+                                        + entry.getConsumer() + " with " + end)
+                        .addEntities(entry.getEntity());
+            default -> null;
+        };
+        if (found != null && entry.hasTime()) found.setSince(entry.getTime());
+        return Optional.ofNullable(found).map(Condition.Builder::build);
     }
 
     /**
@@ -166,6 +208,12 @@ public final class Timelines {
                     add(
                             describe(step, entry)
                                     .setDetail(erased.shownFailure(event.log(), event.revision(), entry.getDetail())),
+                            event);
+                else if (consequence instanceof Consequence.Skipped skip)
+                    add(
+                            entry.setKind(Kind.SKIPPED)
+                                    .setTime(Timestamps.fromMillis(skip.millis()))
+                                    .setDetail(erased.shownFailure(event.log(), event.revision(), skip.failure())),
                             event);
                 else if (consequence instanceof Consequence.Stored end)
                     commands.at(event.log(), end.revision()).ifPresent(this::add);

@@ -25,7 +25,7 @@ final class WorkerLog extends DeliveryLines implements AutoCloseable {
     private final Map<Part, String> blocked = new ConcurrentHashMap<>();
 
     WorkerLog(String consumer, String slices, NodeHost.Shared shared) {
-        super(consumer, shared.code());
+        super(consumer, shared);
         this.shared = shared;
         this.slices = slices;
         metrics.showHeld(slices, 0);

@@ -1,16 +1,20 @@
 package dev.parvi.runtime.management;
 
+import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.positions.Positions.Resolution;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ProcessAdmin;
+import dev.parvi.runtime.consumers.RecentFailures;
 
 /** The routes of the management port for consumers. Any node can answer them, because the positions are in the store. */
 public final class ConsumerRoutes {
     private final ConsumerAdmin consumers;
     private final ProcessAdmin processes;
+    private final RecentFailures failures;
 
-    public ConsumerRoutes(ConsumerAdmin consumers, ProcessAdmin processes) {
+    public ConsumerRoutes(ConsumerAdmin consumers, ProcessAdmin processes, RecentFailures failures) {
+        this.failures = failures;
         this.processes = processes;
         this.consumers = consumers;
     }
@@ -43,7 +47,16 @@ public final class ConsumerRoutes {
         if (!consumers.names().contains(consumer)) return unknown(consumer);
         if (resolution == Resolution.SKIP && Purger.isName(consumer)) return unskippable();
         if (resolution == Resolution.SKIP && consumers.isProcess(consumer)) return endless();
-        var isHeld = consumers.resolve(consumer, entity, revision, resolution);
+        var isSkip = resolution == Resolution.SKIP;
+        var isHeld = isSkip
+                ? consumers.skip(consumer, entity, revision)
+                : consumers.resolve(consumer, entity, revision, resolution);
+        if (isHeld && isSkip)
+            failures.onGivenUp(
+                    ConditionKind.EVENT_SKIPPED,
+                    consumer,
+                    entity,
+                    "Event " + revision + " of " + entity + " was skipped.");
         if (isHeld && consumers.isProcess(consumer)) processes.allowRetry(entity);
         return isHeld
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))

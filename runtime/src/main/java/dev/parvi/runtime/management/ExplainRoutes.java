@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.conditions.Conditions;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
@@ -15,8 +17,10 @@ import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.pekko.EventStoreExtension;
+import dev.parvi.process.journal.Unsettled;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.Explanation;
-import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.Shards;
 import dev.parvi.protobuf.StoredEntity;
 import dev.parvi.protobuf.Top;
@@ -24,6 +28,7 @@ import dev.parvi.protobuf.TopRow;
 import dev.parvi.runtime.code.StoredSchemas;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ProcessAdmin;
+import dev.parvi.runtime.consumers.Timelines;
 import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.sharding.explain.Explainer;
 import java.time.Duration;
@@ -36,13 +41,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The routes of the management port that explain entities. Each node can answer for the entities of all nodes. */
 public final class ExplainRoutes {
     private static final Duration STORE_MAX = Duration.ofSeconds(3);
     private static final int TOP_MAX = 50;
-    private static final JsonFormat.Printer JSON =
+    static final JsonFormat.Printer JSON =
             JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace();
 
     private final Explainer explainer;
@@ -54,25 +59,28 @@ public final class ExplainRoutes {
     private final ProcessAdmin processes;
     private final List<String> types;
     private final Map<String, EntityType<?, ?>> served = new HashMap<>();
-    private final Supplier<List<Finding>> ofCluster;
+    private final Timelines timelines;
+    private final ConditionSource ofCluster;
     private final Map<String, String> unserved;
 
     public ExplainRoutes(
             NodeComponents node,
             Explainer explainer,
-            EntitySnapshots snapshots,
             ConsumerAdmin consumers,
             ProcessAdmin processes,
+            Timelines timelines,
+            ConditionSource conditions,
             List<EntityType<?, ?>> served) {
         served.forEach(type -> this.served.put(type.name(), type));
         this.explainer = explainer;
         this.top = new RecentResult<>(() -> explainer.top(TOP_MAX));
         this.store = node.store();
-        this.snapshots = snapshots;
+        this.snapshots = EventStoreExtension.of(node.system()).snapshots();
         this.consumers = consumers;
         this.processes = processes;
         this.types = node.shownTypes();
-        this.ofCluster = node::findings;
+        this.timelines = timelines;
+        this.ofCluster = conditions;
         this.unserved = node.unservedTypes();
         this.shards = new RecentResult<>(() -> explainer.shards(types));
     }
@@ -94,32 +102,31 @@ public final class ExplainRoutes {
         var stored = stored(Objects.requireNonNull(served.get(type)), new EntityName(type, id).text());
         var known = explainer.explain(type, id).join().setStored(stored.join());
         known.setProcess(processes.types().contains(type));
-        if (known.getStored().getRevision() > 0) {
-            addConsumers(known, new EntityName(type, id).text());
-            if (known.getProcess()) addUnsettled(known);
-        }
-        return json(Explainer.diagnosed(known).toBuilder().addAllFindings(ofCluster.get()));
+        var ofWork = known.getStored().getRevision() > 0
+                ? addWork(known, new EntityName(type, id).text())
+                : List.<Condition>of();
+        var own = Conditions.merged(Stream.concat(Explainer.diagnose(known).stream(), ofWork.stream())
+                .toList());
+        var all = Stream.concat(own.stream(), ofCluster.latest(0).stream().filter(Conditions::isProblem))
+                .toList();
+        return json(known.addAllConditions(all).addAllFindings(Conditions.findingsOf(all)));
     }
 
-    private void addUnsettled(Explanation.Builder known) {
+    /** Adds what waits for consumers. Returns what has failed or was given up for the entity. */
+    private List<Condition> addWork(Explanation.Builder known, String entity) {
         try {
-            known.setUnsettled(processes
-                    .storedState(known.getEntityType(), known.getEntityId())
-                    .getUnsettledTotal());
+            consumers.explain(entity, known);
+            if (!known.getProcess()) return timelines.givenUpFor(entity);
+            var state = processes.storedState(known.getEntityType(), known.getEntityId());
+            known.setUnsettled(Unsettled.count(state));
+            return processes.conditionsOf(entity, state);
         } catch (CompletionException
                 | NotServing
                 | DamagedRecord
                 | CommandPipeline.Unreplayable
                 | IllegalArgumentException unread) {
             known.getStoredBuilder().setProblem(describe(unread));
-        }
-    }
-
-    private void addConsumers(Explanation.Builder known, String entity) {
-        try {
-            consumers.explain(entity, known);
-        } catch (CompletionException unread) {
-            known.getStoredBuilder().setProblem(describe(unread));
+            return List.of();
         }
     }
 
@@ -127,6 +134,11 @@ public final class ExplainRoutes {
         return new ShownRevisions(store)
                 .head(entity)
                 .thenCombine(snapshots.load(entity, SnapshotRange.ALL), ExplainRoutes::stored)
+                .thenCombine(
+                        new StoreAdapter(store).last(entity),
+                        (known, last) -> known.toBuilder()
+                                .setDeleted(last.filter(Logs.Entry::isTombstone).isPresent())
+                                .build())
                 .thenCompose(known -> RetentionRoutes.describe(new StoreAdapter(store), type, entity, known))
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure ->

@@ -1,8 +1,10 @@
 package dev.parvi.runtime.management;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.parvi.core.conditions.Conditions;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.metrics.MetricsPage;
+import dev.parvi.protobuf.ConditionList;
 import dev.parvi.protobuf.Risk;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.NodeSettings;
@@ -30,6 +32,7 @@ public final class ManagementRoutes {
     private final Readiness readiness;
     private final Liveness liveness;
     private final Supplier<List<Risk>> risks;
+    private final ConditionSource conditions;
 
     /** Binds the management port. Requests are answered after the server has been started. */
     public static ManagementServer bind(NodeSettings settings, SignIn signIn) {
@@ -50,8 +53,14 @@ public final class ManagementRoutes {
                 .start();
     }
 
-    public ManagementRoutes(NodeComponents node, Readiness readiness, Liveness liveness, Supplier<List<Risk>> risks) {
+    public ManagementRoutes(
+            NodeComponents node,
+            Readiness readiness,
+            Liveness liveness,
+            Supplier<List<Risk>> risks,
+            ConditionSource conditions) {
         this.risks = risks;
+        this.conditions = conditions;
         this.node = node;
         this.system = node.system();
         this.readiness = readiness;
@@ -65,6 +74,7 @@ public final class ManagementRoutes {
         server.on("GET", "/ready", this::ready)
                 .on("GET", "/alive", () -> alive(liveness))
                 .on("GET", "/status", this::status)
+                .onSlow("GET", "/conditions", request -> HistoryRoutes.reading(() -> currentConditions(request)))
                 .on("GET", "/metrics", () -> metrics(node.metrics()))
                 .on("POST", "/drain", this::drain);
     }
@@ -105,6 +115,15 @@ public final class ManagementRoutes {
         return Answer.json(202, json -> json.writeBooleanField("draining", true));
     }
 
+    private Answer currentConditions(Request request) {
+        var nodes = (int) request.number("nodes", 0, Integer.MAX_VALUE);
+        conditions.update();
+        var all = conditions.latest(nodes);
+        return ExplainRoutes.json(ConditionList.newBuilder()
+                .addAllConditions(all)
+                .setHealthy(all.stream().noneMatch(Conditions::isProblem)));
+    }
+
     private Answer status() {
         return Answer.json(200, json -> {
             writeProcess(json, node.settings());
@@ -112,7 +131,7 @@ public final class ManagementRoutes {
             json.writeStringField("management", node.managementUrl());
             json.writeStringField("cluster", NodeSetup.of(system).founder().cluster());
             writeMembers(json);
-            writeFindings(json);
+            writeConditions(json);
             writeRisks(json);
             writeFailingTasks(json);
             json.writeArrayFieldStart("types");
@@ -135,9 +154,13 @@ public final class ManagementRoutes {
         json.writeNumberField("pid", ProcessHandle.current().pid());
     }
 
-    private void writeFindings(JsonGenerator json) throws IOException {
+    private void writeConditions(JsonGenerator json) throws IOException {
+        var all = conditions.latest(0);
+        json.writeArrayFieldStart("conditions");
+        for (var condition : all) json.writeRawValue(ExplainRoutes.JSON.print(condition));
+        json.writeEndArray();
         json.writeArrayFieldStart("findings");
-        for (var finding : node.findings()) {
+        for (var finding : Conditions.findingsOf(all)) {
             json.writeStartObject();
             json.writeStringField("code", finding.getCode());
             json.writeStringField("what", finding.getWhat());

@@ -1,25 +1,18 @@
 package dev.parvi.runtime.management;
 
-import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.Limits;
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekko.EventStoreExtension;
-import dev.parvi.protobuf.Finding;
 import dev.parvi.runtime.backup.NodeBackup;
-import dev.parvi.runtime.cluster.ClusterFindings;
 import dev.parvi.runtime.cluster.NodeMembership;
-import dev.parvi.runtime.config.ClusterSizeSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
-import dev.parvi.runtime.consumers.AlarmFindings;
+import dev.parvi.runtime.consumers.RecentFailures;
 import dev.parvi.runtime.restore.RestoreWatch;
 import dev.parvi.sharding.ShardedEntities;
-import dev.parvi.tasks.LogBacklog;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +41,7 @@ public record NodeComponents(
         Limits limits,
         ClientAccess clients,
         @Nullable NodeBackup backup,
-        AlarmFindings alarms,
+        RecentFailures failures,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
     /** Starts the coordinated shutdown. Repeated calls have no effect. */
@@ -59,18 +52,6 @@ public record NodeComponents(
     /** Returns why the shutdown has begun, if it has. */
     public Optional<CoordinatedShutdown.Reason> shutdownReason() {
         return CoordinatedShutdown.get(system).getShutdownReason();
-    }
-
-    List<Finding> findings() {
-        var expected = ClusterSizeSettings.from(system.settings().config()).nodes();
-        var roster = inStore.membership().roster();
-        var findings =
-                new ArrayList<>(new ClusterFindings(inStore.id(), expected).of(inStore.view(), roster, Instant.now()));
-        findings.addAll(ClusterFindings.ofCode(roster, inStore.pauses()));
-        findings.addAll(ClusterFindings.ofTypesWithoutCoordinator(entities.typesWithoutCoordinator()));
-        findings.addAll(alarms.current());
-        findings.addAll(JvmFindings.of(LogBacklog.now(), HangingSteps.OF_PROCESS.reports()));
-        return findings;
     }
 
     /** Returns the URL of the store without a user, a password or parameters. */

@@ -46,6 +46,10 @@ public final class ProcessRoutes {
                         request -> ofType(request.entityType(), () -> act(request, processes::abandon)))
                 .onSlow(
                         "POST",
+                        "/settle/**",
+                        request -> ofType(request.entityType(), () -> act(request, processes::settle)))
+                .onSlow(
+                        "POST",
                         "/retry/**",
                         request -> ofType(request.entityType(), () -> resolve(request, Positions.Resolution.RETRY)))
                 .onSlow(

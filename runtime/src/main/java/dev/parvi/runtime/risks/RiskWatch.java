@@ -8,6 +8,7 @@ import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.RiskKind;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.NodeName;
 import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.protobuf.Risk;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs the tests, for the management port and regularly for the metric. A test that hangs keeps one thread, and is not started again. Thread-safe. */
 public final class RiskWatch {
@@ -57,14 +60,15 @@ public final class RiskWatch {
             RiskSettings settings,
             List<EntityType<?, ?>> types,
             ConsumerAdmin consumers,
-            Function<EventStore, List<Risk>> ofConnectors) {
+            Function<EventStore, List<Risk>> ofConnectors,
+            Supplier<List<Condition>> conditions) {
         this.settings = settings;
         this.restores = node.restores();
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
         this.ofStore = new RecentResult<>(
                 () -> CompletableFuture.supplyAsync(() -> test(node.store(), types, consumers, ofConnectors), THREADS));
-        this.explainer = node.entities().explainer(self, this::ofThisNode);
+        this.explainer = node.entities().explainer(self, this::ofThisNode, conditions);
     }
 
     public Explainer explainer() {
@@ -148,11 +152,20 @@ public final class RiskWatch {
 
     /** Returns the risks of the last test that are not accepted. */
     public List<Risk> open() {
-        return latest.getChecksList().stream()
-                .filter(risk -> !risk.getRemedy().isEmpty() && !risk.getAccepted())
-                // The last test may be older than the end of the pause.
-                .filter(risk -> restores.isPaused() || !risk.getRemedy().equals(RestoreWatch.PAUSE.getRemedy()))
+        return found().filter(risk -> !risk.getAccepted()).toList();
+    }
+
+    /** Returns why no consumer runs, also if that risk is accepted. */
+    public List<Risk> pauses() {
+        return found().filter(risk -> risk.getName().equals(RiskKind.PAUSED.text()))
                 .toList();
+    }
+
+    private Stream<Risk> found() {
+        return latest.getChecksList().stream()
+                .filter(risk -> !risk.getRemedy().isEmpty())
+                // The last test may be older than the end of the pause.
+                .filter(risk -> restores.isPaused() || !risk.getRemedy().equals(RestoreWatch.PAUSE.getRemedy()));
     }
 
     /** Repeats the tests until the result is closed. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.process.HoldAdvice;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.removal.Purger;
@@ -11,8 +12,8 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.ExplanationOrBuilder;
-import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
@@ -25,7 +26,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Derives findings from the collected data of an entity. {@code docs/explain.md} explains them, with one section for each code. */
+/** Derives conditions from the collected data of an entity. Their subject is the entity. */
 final class Diagnosis {
     /** The time in its current stage after which a command counts as stuck. */
     private static final double STUCK_SECONDS = 1;
@@ -41,23 +42,22 @@ final class Diagnosis {
     private static final long LATE_MILLIS = 10_000;
 
     private final ExplanationOrBuilder known;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Condition.Builder> findings = new ArrayList<>();
 
     private Diagnosis(ExplanationOrBuilder known) {
         this.known = known;
     }
 
-    /** Returns the findings, the most severe first. */
-    static List<Finding> of(ExplanationOrBuilder known) {
+    static List<Condition> of(ExplanationOrBuilder known) {
         var diagnosis = new Diagnosis(known);
         diagnosis.checkLocations();
         diagnosis.checkStore();
-        diagnosis.checkEffects();
+
         known.getNodesList().stream().filter(NodeView::hasLive).forEach(node -> diagnosis.check(node.getLive()));
         diagnosis.checkFailures();
         known.getPendingList().forEach(diagnosis::check);
         known.getScheduledList().forEach(diagnosis::check);
-        return diagnosis.findings;
+        return diagnosis.findings.stream().map(Condition.Builder::build).toList();
     }
 
     private void checkLocations() {
@@ -65,62 +65,45 @@ final class Diagnosis {
                 .filter(node -> node.hasLive() && node.getLive().getPhase() != Phase.LEAVING)
                 .map(node -> node.getNode().getName())
                 .toList();
-        if (live.size() > 1)
-            find(
-                    "two-owners",
-                    "It is in memory on " + String.join(" and ", live) + ".",
-                    "Nothing is lost: the store fences the outdated instance, which then stops. If both remain, check the"
-                            + " network between them.");
+        if (live.size() > 1) find(ConditionKind.TWO_OWNERS, "It is in memory on " + String.join(" and ", live) + ".");
         for (var node : known.getNodesList())
             if (!node.getQuarantined().isEmpty())
                 find(
-                        "quarantined",
-                        "Its state cannot be recovered from its events: " + node.getQuarantined() + ".",
-                        "Read the error in the log of " + node.getNode().getName()
-                                + ", look at the events with parvi history " + name()
-                                + ", and run a release whose code can apply them; recovery is retried automatically.");
+                                ConditionKind.QUARANTINED_HISTORY,
+                                "Its state cannot be recovered from its events: " + node.getQuarantined() + ".")
+                        .setRemedy(
+                                "Read the error in the log of " + node.getNode().getName()
+                                        + ", look at the events with parvi history " + name()
+                                        + ", and run a release whose code can apply them; recovery is retried automatically.");
         var isOwned = known.getNodesList().stream().anyMatch(node -> node.getRunsShard() || node.getShardsUnknown());
         var missing = Stream.concat(known.getSilentList().stream(), known.getUnreachableList().stream())
                 .distinct()
                 .toList();
         if (!isOwned && !missing.isEmpty())
             find(
-                    "shard-without-owner",
+                    ConditionKind.SHARD_WITHOUT_OWNER,
                     "No node that answers runs shard " + known.getShard() + ", and " + String.join(", ", missing)
-                            + (missing.size() == 1 ? " does not answer." : " do not answer."),
-                    "Its requests wait until that node answers, or is removed and others take its shards. If it is not coming"
-                            + " back, end its process: a stopped node is replaced sooner than an unresponsive one.");
+                            + (missing.size() == 1 ? " does not answer." : " do not answer."));
     }
 
     private void checkStore() {
         var problem = known.getStored().getProblem();
-        if (!problem.isEmpty())
-            find("store-silent", "The store could not be read: " + problem + ".", "Look at the store and its log.");
-    }
-
-    private void checkEffects() {
-        var count = known.getUnsettled();
-        if (count > 0)
-            find(
-                    "unsettled-effects",
-                    "It has left " + (count == 1 ? "an unsettled effect" : count + " unsettled effects")
-                            + ", such as a charge without an answer or a signal that it has not taken.",
-                    "Look up its key in the other system, and take the effect back there if it should not stand. For a signal, undo what its sender has done. The timeline has the key or the signal: parvi processes "
-                            + name() + ".");
+        if (!problem.isEmpty()) find(ConditionKind.STORE_SILENT, "The store could not be read: " + problem + ".");
+        else if (known.getStored().getDeleted()) find(ConditionKind.EMPTY_ENTITY, "It was deleted.");
+        else if (known.getStored().getExpired()) find(ConditionKind.EMPTY_ENTITY, "It has expired.");
+        else if (known.getStored().getRevision() == 0) find(ConditionKind.EMPTY_ENTITY, "It has no events.");
     }
 
     private void check(LiveView live) {
         var isRecovering = live.getPhase() == Phase.RECOVERING;
         if (isRecovering && seconds(live.getRecovery()) > STUCK_SECONDS)
             find(
-                    "slow-recovery",
-                    String.format(Locale.ROOT, "It has been recovering for %.1f s.", seconds(live.getRecovery())),
-                    "Check the store: no other component is involved.");
+                    ConditionKind.SLOW_RECOVERY,
+                    String.format(Locale.ROOT, "It has been recovering for %.1f s.", seconds(live.getRecovery())));
         if (live.getStateBytes() > LARGE_STATE_BYTES)
             find(
-                    "large-state",
-                    String.format(Locale.ROOT, "Its state has %,d bytes.", live.getStateBytes()),
-                    "Each snapshot stores it and each move reads it: split it, or store large data elsewhere.");
+                    ConditionKind.LARGE_STATE,
+                    String.format(Locale.ROOT, "Its state has %,d bytes.", live.getStateBytes()));
         if (!checkStages(live)) checkLoad(live);
     }
 
@@ -129,15 +112,14 @@ final class Diagnosis {
         var isHot = live.getShare() >= HOT_SHARE && live.getCommandsPerSecond() >= HOT_PER_SECOND;
         if (isHot || wait >= LONG_WAIT_SECONDS)
             find(
-                    "hot-entity",
+                    ConditionKind.HOT_ENTITY,
                     String.format(
                             Locale.ROOT,
                             "It takes %.0f commands a second, %.0f %% of its node; they wait %.3f s for their turn, %d wait now.",
                             live.getCommandsPerSecond(),
                             100 * live.getShare(),
                             wait,
-                            live.getMailbox()),
-                    "An entity processes one command at a time: split it into several, or send fewer requests.");
+                            live.getMailbox()));
     }
 
     /** Returns the commands that arrived after the recovery. Earlier ones also waited for the recovery. */
@@ -153,25 +135,12 @@ final class Diagnosis {
     private boolean checkStages(LiveView live) {
         var before = findings.size();
         var code = slowest(live, Stage.CODE, CommandView::getCode, SLOW_CODE_SECONDS);
-        if (!code.isEmpty())
-            find(
-                    "slow-code",
-                    "Its own code takes " + code + ".",
-                    "Blocking, I/O or a long computation does not belong in a command: do it beforehand, and send the"
-                            + " result.");
+        if (!code.isEmpty()) find(ConditionKind.SLOW_CODE, "Its own code takes " + code + ".");
         var lookUp = slowest(live, Stage.LOOK_UP, CommandView::getLookUp, SLOW_STORE_SECONDS);
         if (!lookUp.isEmpty())
-            find(
-                    "slow-look-up",
-                    "Looking up an old idempotency key takes " + lookUp + ".",
-                    "Look at the store; or let entities remember more outcomes: parvi.sharding.outcomes-max.");
+            find(ConditionKind.SLOW_LOOK_UP, "Looking up an old idempotency key takes " + lookUp + ".");
         var store = slowest(live, Stage.STORE, CommandView::getStore, SLOW_STORE_SECONDS);
-        if (!store.isEmpty())
-            find(
-                    "slow-store",
-                    "Storing its events takes " + store + ".",
-                    "Compare with the other entities of the node (parvi top): if all are slow, look at the disk or the"
-                            + " servers of the store.");
+        if (!store.isEmpty()) find(ConditionKind.SLOW_STORE, "Storing its events takes " + store + ".");
         return findings.size() > before;
     }
 
@@ -197,11 +166,9 @@ final class Diagnosis {
                     .filter(failure -> now - Timestamps.toMillis(failure.getTime()) < FRESH_FAILURE_MILLIS)
                     .findFirst()
                     .ifPresent(failure -> find(
-                            "write-failed",
+                            ConditionKind.WRITE_FAILED,
                             "Its last failed write on " + node.getNode().getName() + ", at "
-                                    + Timestamps.toString(failure.getTime()) + ": " + failure.getWhat() + ".",
-                            "A refused write means that another node had written: check which node was removed at that time."
-                                    + " Other failures come from the store."));
+                                    + Timestamps.toString(failure.getTime()) + ": " + failure.getWhat() + "."));
     }
 
     private void check(PendingEvents pending) {
@@ -209,15 +176,13 @@ final class Diagnosis {
         var event = pending.getRevision() == 0 ? "its latest events" : "its event " + pending.getRevision();
         if (pending.getHeld().getAttempts() > 0)
             find(
-                    "consumer-failed",
-                    "The consumer " + consumer + " fails to handle " + event + ": "
-                            + pending.getHeld().getFailure() + ".",
-                    advice(consumer, pending.getHeld().getReason()));
+                            ConditionKind.CONSUMER_FAILED,
+                            "The consumer " + consumer + " fails to handle " + event + ": "
+                                    + pending.getHeld().getFailure() + ".")
+                    .setRemedy(advice(consumer, pending.getHeld().getReason()));
         else if (pending.hasWaitingSince() && isLate(pending.getWaitingSince()))
-            find(
-                    "consumer-behind",
-                    "The consumer " + consumer + " has not handled " + event + ".",
-                    "Check whether it is slow or stopped with parvi consumers " + consumer
+            find(ConditionKind.CONSUMER_BEHIND, "The consumer " + consumer + " has not handled " + event + ".")
+                    .setRemedy("Check whether it is slow or stopped with parvi consumers " + consumer
                             + ", and look for its name in the logs.");
     }
 
@@ -238,25 +203,24 @@ final class Diagnosis {
         // The timer of an alarm is only a hint, and may show an earlier time.
         if (isLate(command.getTime()) && !command.getMethod().equals(EntityType.ALARM))
             find(
-                    "command-late",
-                    "The command " + command.getMethod() + " to " + command.getEntity() + ", which "
-                            + command.getConsumer() + " has scheduled for " + Timestamps.toString(command.getTime())
-                            + ", has no outcome.",
-                    "It waits for the earlier events, and is repeated until it has one. Look at its receiver with parvi explain "
-                            + command.getEntity() + ", and at the consumer with parvi consumers "
-                            + command.getConsumer() + ".");
+                            ConditionKind.COMMAND_LATE,
+                            "The command " + command.getMethod() + " to " + command.getEntity() + ", which "
+                                    + command.getConsumer() + " has scheduled for "
+                                    + Timestamps.toString(command.getTime())
+                                    + ", has no outcome.")
+                    .setRemedy(
+                            "It waits for the earlier events, and is repeated until it has one. Look at its receiver with parvi explain "
+                                    + command.getEntity() + ", and at the consumer with parvi consumers "
+                                    + command.getConsumer() + ".");
     }
 
     private static boolean isLate(Timestamp time) {
         return System.currentTimeMillis() - Timestamps.toMillis(time) > LATE_MILLIS;
     }
 
-    private void find(String code, String what, String next) {
-        findings.add(Finding.newBuilder()
-                .setCode(code)
-                .setWhat(what)
-                .setNextStep(next)
-                .build());
+    private Condition.Builder find(ConditionKind kind, String what) {
+        findings.add(kind.of(name(), what));
+        return findings.getLast();
     }
 
     private String name() {

@@ -2,8 +2,10 @@ package dev.parvi.sharding.explain;
 
 import com.google.protobuf.Message;
 import dev.parvi.core.time.Moment;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.EntityAsk;
 import dev.parvi.protobuf.Explanation;
+import dev.parvi.protobuf.ExplanationOrBuilder;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
@@ -63,15 +65,19 @@ public final class Explainer {
 
     /** Starts to answer the requests of other nodes. */
     public static Explainer start(
-            ActorSystem system, LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
-        system.actorOf(ExplainerActor.props(here, self, risks), ACTOR);
+            ActorSystem system,
+            LocalEntities here,
+            NodeName self,
+            Supplier<CompletableFuture<NodeRisks>> risks,
+            Supplier<List<Condition>> conditions) {
+        system.actorOf(ExplainerActor.props(here, self, risks, conditions), ACTOR);
         return new Explainer(system, here);
     }
 
     /**
      * Collects what the nodes know about an entity, without reading the store. Completes within seconds and never fails.
      *
-     * @return the explanation, to which the caller adds the data of the store before it calls {@link #diagnosed}
+     * @return the explanation, to which the caller adds the data of the store before it calls {@link #diagnose}
      */
     public CompletableFuture<Explanation.Builder> explain(String type, String id) {
         var cluster = Cluster.get(system);
@@ -90,9 +96,9 @@ public final class Explainer {
         });
     }
 
-    /** Adds the findings to the collected data. */
-    public static Explanation diagnosed(Explanation.Builder known) {
-        return known.addAllFindings(Diagnosis.of(known)).build();
+    /** Returns the conditions that follow from the collected data of an entity. */
+    public static List<Condition> diagnose(ExplanationOrBuilder known) {
+        return Diagnosis.of(known);
     }
 
     /** Returns the busiest entities, up to {@code max}, and the load of all entity types. Completes within seconds and never fails. */
@@ -113,7 +119,16 @@ public final class Explainer {
 
     /** Returns the nodes with their risks. Completes within seconds and never fails. */
     public CompletableFuture<Top> risks() {
-        return askAll(TopAsk.newBuilder().setWithRisks(true).build(), NodeTop.class)
+        return answersTo(TopAsk.newBuilder().setWithRisks(true).build());
+    }
+
+    /** Returns the nodes with the conditions that only they can see. Completes within seconds and never fails. */
+    public CompletableFuture<Top> conditions() {
+        return answersTo(TopAsk.newBuilder().setWithConditions(true).build());
+    }
+
+    private CompletableFuture<Top> answersTo(TopAsk ask) {
+        return askAll(ask, NodeTop.class)
                 .thenApply(all -> Top.newBuilder()
                         .addAllNodes(all.answers())
                         .addAllSilent(all.silent())

@@ -2,6 +2,7 @@ package dev.parvi.sharding.explain;
 
 import dev.parvi.core.time.Clocks;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.EntityAsk;
 import dev.parvi.protobuf.FailingTask;
 import dev.parvi.protobuf.NodeName;
@@ -36,15 +37,25 @@ final class ExplainerActor extends AbstractActor {
     private final Explainer.LocalEntities here;
     private final NodeName self;
     private final Supplier<CompletableFuture<NodeRisks>> risks;
+    private final Supplier<List<Condition>> conditions;
 
-    private ExplainerActor(Explainer.LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
+    private ExplainerActor(
+            Explainer.LocalEntities here,
+            NodeName self,
+            Supplier<CompletableFuture<NodeRisks>> risks,
+            Supplier<List<Condition>> conditions) {
         this.risks = risks;
+        this.conditions = conditions;
         this.here = here;
         this.self = self;
     }
 
-    static Props props(Explainer.LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
-        return Props.create(ExplainerActor.class, () -> new ExplainerActor(here, self, risks));
+    static Props props(
+            Explainer.LocalEntities here,
+            NodeName self,
+            Supplier<CompletableFuture<NodeRisks>> risks,
+            Supplier<List<Condition>> conditions) {
+        return Props.create(ExplainerActor.class, () -> new ExplainerActor(here, self, risks, conditions));
     }
 
     @Override
@@ -74,6 +85,15 @@ final class ExplainerActor extends AbstractActor {
     private void onTopAsk(TopAsk ask) {
         var asker = getSender();
         var answerer = getSelf();
+        if (ask.getWithConditions()) {
+            asker.tell(
+                    NodeTop.newBuilder()
+                            .setNode(self)
+                            .addAllConditions(conditions.get())
+                            .build(),
+                    answerer);
+            return;
+        }
         if (ask.getWithRisks()) {
             risks.get()
                     .thenAccept(own -> asker.tell(

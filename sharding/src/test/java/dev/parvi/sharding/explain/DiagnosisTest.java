@@ -8,9 +8,9 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.time.Clocks;
 import dev.parvi.protobuf.CommandView.Stage;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.Explanation;
 import dev.parvi.protobuf.Failure;
-import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
@@ -27,6 +27,15 @@ class DiagnosisTest {
             .setEntityId("alice")
             .setShard("17")
             .setStored(StoredEntity.newBuilder().setRevision(3));
+
+    @Test
+    void an_entity_without_a_state_is_not_shown_as_healthy() {
+        known.getStoredBuilder().setDeleted(true);
+        assertThat(first().getWhat()).isEqualTo("It was deleted.");
+
+        known.setStored(StoredEntity.getDefaultInstance());
+        assertThat(first().getWhat()).isEqualTo("It has no events.");
+    }
 
     @Test
     void a_healthy_or_passivated_entity_has_no_findings() {
@@ -84,7 +93,7 @@ class DiagnosisTest {
 
         assertThat(codes()).containsExactly("consumer-failed");
         assertThat(first().getWhat()).isEqualTo("The consumer mails fails to handle its event 2: no address.");
-        assertThat(first().getNextStep()).contains("parvi consumers mails --retry account/alice");
+        assertThat(first().getRemedy()).contains("parvi consumers mails --retry account/alice");
     }
 
     @Test
@@ -152,9 +161,9 @@ class DiagnosisTest {
     void the_reason_of_a_quarantine_is_reported() {
         known.addNodes(owner(live().setPhase(Phase.QUARANTINED)).setQuarantined("revision 2 cannot be applied"));
 
-        assertThat(codes()).containsExactly("quarantined");
+        assertThat(codes()).containsExactly("quarantined-history");
         assertThat(first().getWhat()).contains("revision 2 cannot be applied");
-        assertThat(first().getNextStep()).contains("node-1", "parvi history account/alice");
+        assertThat(first().getRemedy()).contains("node-1", "parvi history account/alice");
     }
 
     @Test
@@ -259,10 +268,10 @@ class DiagnosisTest {
     }
 
     private List<String> codes() {
-        return Diagnosis.of(known).stream().map(Finding::getCode).toList();
+        return Diagnosis.of(known).stream().map(Condition::getName).toList();
     }
 
-    private Finding first() {
+    private Condition first() {
         return Diagnosis.of(known).get(0);
     }
 }

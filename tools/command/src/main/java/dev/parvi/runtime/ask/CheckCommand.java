@@ -3,17 +3,16 @@ package dev.parvi.runtime.ask;
 import com.google.protobuf.Struct;
 import com.google.protobuf.StructOrBuilder;
 import com.google.protobuf.Value;
-import dev.parvi.core.removal.Purger;
-import dev.parvi.persistence.RiskKind;
-import dev.parvi.protobuf.ConsumersView;
+import dev.parvi.protobuf.Condition;
+import dev.parvi.protobuf.ConditionList;
 import dev.parvi.protobuf.RiskReport;
-import dev.parvi.protobuf.Top;
 import dev.parvi.runtime.config.StartFailure;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The {@code parvi check} command: decides whether a cluster is healthy, for scripts and {@code helm test}. */
+/** The {@code parvi check} command: shows the conditions of a cluster, with an exit code for scripts and {@code helm test}. */
 @Command(
         name = "check",
         description = "Checks that a cluster is complete and healthy. Sends no command.",
@@ -75,30 +74,28 @@ public final class CheckCommand implements Callable<Integer> {
         node.ask(url, "/ready");
         print("The node at " + url + " is ready.");
         if (clients != null) checkClients(clients);
-        var hasRisks = false;
+        var hasRisks = true;
+        var isHealthy = problems.isEmpty();
         if (node.isAllowed(url, "/status")) {
-            var status = checkCluster(url);
-            checkBackgroundWork(url);
-            if (failsOnRisks || showsRisks) hasRisks = checkRisks(url);
-            else printPause(status);
-        } else {
-            print("Members, consumers, tasks and risks are not checked without a token.");
-            hasRisks = true;
-        }
+            printService(url);
+            isHealthy &= printConditions(url);
+            hasRisks = (failsOnRisks || showsRisks) && checkRisks(url);
+        } else print("The conditions and risks are not checked without a token.");
         var fails = failsOnRisks && hasRisks;
-        if (problems.isEmpty() && !fails) print("No problems found.");
+        if (isHealthy && !fails) print("No problems found.");
         problems.forEach(this::print);
-        return (!problems.isEmpty()
-                        ? StartFailure.Exit.MACHINE
-                        : fails ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK)
+        return (!isHealthy ? StartFailure.Exit.MACHINE : fails ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK)
                 .code();
     }
 
-    /** A pause is intended, and so no problem, but it must not be forgotten. */
-    private void printPause(Struct status) {
-        objects(status, "risks")
-                .filter(risk -> text(risk, "name").equals(RiskKind.PAUSED.text()))
-                .forEach(risk -> print("Consumers wait, because " + text(risk, "what") + ". " + text(risk, "remedy")));
+    /** Returns whether the node has found no problem. Risks have options of their own. */
+    private boolean printConditions(String url) {
+        var list = ConditionList.newBuilder();
+        ManagementClient.read(node.ask(url, "/conditions" + (nodes == 0 ? "" : "?nodes=" + nodes)), list);
+        for (var condition : list.getConditionsList())
+            if (condition.getSeverity() != Condition.Severity.RISK)
+                ConditionText.print(condition, Instant.now(), spec.commandLine().getOut());
+        return list.getHealthy();
     }
 
     /** Returns whether there is a risk that is not accepted. */
@@ -130,7 +127,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private Struct checkCluster(String url) {
+    private void printService(String url) {
         var status = Struct.newBuilder();
         ManagementClient.read(node.ask(url, "/status"), status);
         var up = objects(status, "members")
@@ -141,31 +138,6 @@ public final class CheckCommand implements Callable<Integer> {
                 field(status, "types").getListValue().getValuesList().stream().map(Value::getStringValue);
         print(text(status, "service") + " " + text(status, "serviceVersion") + " serves "
                 + types.collect(Collectors.joining(", ")) + " on " + up + (up == 1 ? " node." : " nodes."));
-        if (up < nodes) problems.add("Only " + up + " of " + nodes + " nodes are up and reachable.");
-        // With an autoscaler, the settings have the greatest number of nodes.
-        objects(status, "findings")
-                .filter(finding ->
-                        nodes == 0 || !List.of("missing-nodes", "removed-node").contains(text(finding, "code")))
-                .forEach(finding -> problems.add(text(finding, "what")));
-        return status.build();
-    }
-
-    private void checkBackgroundWork(String url) {
-        var consumers = ConsumersView.newBuilder();
-        ManagementClient.read(node.ask(url, "/consumers"), consumers);
-        for (var consumer : consumers.getConsumersList())
-            if (!consumer.getStopped().isEmpty()
-                    || consumer.getHeldList().stream().anyMatch(held -> held.getAttempts() > 0)
-                            && !consumer.getAbsent()
-                            && !Purger.isName(consumer.getName()))
-                problems.add(
-                        "Events wait because the consumer " + consumer.getName() + " has failed: see parvi consumers.");
-        var top = Top.newBuilder();
-        ManagementClient.read(node.ask(url, "/top"), top);
-        for (var each : top.getNodesList())
-            for (var task : each.getFailingTasksList())
-                problems.add("The task " + task.getTask() + " of "
-                        + each.getNode().getName() + " fails: " + task.getReason());
     }
 
     private static Stream<Struct> objects(StructOrBuilder parent, String name) {

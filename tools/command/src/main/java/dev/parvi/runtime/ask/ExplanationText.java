@@ -186,11 +186,8 @@ final class ExplanationText {
 
     private void printFindings(PrintWriter out) {
         out.println();
-        if (known.getFindingsCount() == 0) out.println("No problems found.");
-        for (var finding : known.getFindingsList()) {
-            out.println(finding.getCode() + ": " + finding.getWhat());
-            out.println("    " + finding.getNextStep());
-        }
+        if (known.getConditionsCount() == 0) out.println("No problems found.");
+        known.getConditionsList().forEach(condition -> ConditionText.print(condition, now, out));
     }
 
     private static String text(NodeName node) {

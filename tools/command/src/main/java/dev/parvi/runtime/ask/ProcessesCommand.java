@@ -78,6 +78,8 @@ public final class ProcessesCommand implements Callable<Integer> {
     public Integer call() throws InvalidProtocolBufferException {
         var isOne = only.contains("/");
 
+        if (action != null && action.settles && !isOne)
+            throw StartFailure.usage("--settle is for effects that you have looked at, so it needs TYPE/ID.");
         if (action != null && !isOne && (only.isEmpty() || !held && olderThan.isEmpty()))
             throw StartFailure.usage("--" + action.name() + " needs TYPE/ID, or a type with --held or --older-than.");
         if (action != null && action.abandons && !isOne)
@@ -194,8 +196,13 @@ public final class ProcessesCommand implements Callable<Integer> {
                         "Give up the call, wait or compensation at which one stands, and run the remaining compensations.")
         private boolean abandons;
 
+        @Option(
+                names = "--settle",
+                description = "Mark the unsettled effects of one as settled, after you have dealt with them.")
+        private boolean settles;
+
         String name() {
-            return cancels ? "cancel" : retries ? "retry" : forces ? "force" : "abandon";
+            return cancels ? "cancel" : retries ? "retry" : forces ? "force" : settles ? "settle" : "abandon";
         }
     }
 }

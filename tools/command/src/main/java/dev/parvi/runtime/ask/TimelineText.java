@@ -61,6 +61,7 @@ final class TimelineText {
             case STEP_DONE -> "step " + name + ": done";
             case STEP_FAILED -> "step " + name + ": failed with " + detail;
             case STEP_OPEN -> "step " + name + ": no result yet";
+            case SKIPPED -> "skipped by an operator, after: " + detail;
             case HELD -> "the consumer has failed: " + detail;
             case EVENT, KIND_UNSPECIFIED, UNRECOGNIZED -> name;
         };

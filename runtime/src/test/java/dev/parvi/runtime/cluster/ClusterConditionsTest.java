@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.core.membership.MembershipHost.Status;
 import dev.parvi.core.membership.MembershipHost.View;
 import dev.parvi.core.membership.Roster;
+import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.Eviction;
-import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.MemberList;
 import dev.parvi.protobuf.StoreMember;
 import java.time.Duration;
@@ -14,20 +14,20 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class ClusterFindingsTest {
+final class ClusterConditionsTest {
     private static final Instant NOW = Instant.parse("2030-01-02T03:04:05Z");
     private static final View TWO_NODES = new View(Status.UP, Set.of(2L));
 
     @Test
     void a_cluster_of_the_expected_size_that_the_store_lists_has_none() {
-        assertThat(new ClusterFindings(1, 2).of(TWO_NODES, roster(1, 2), NOW)).isEmpty();
-        assertThat(new ClusterFindings(1, 0).of(TWO_NODES, roster(1, 2), NOW)).isEmpty();
+        assertThat(new ClusterConditions(1, 2).of(TWO_NODES, roster(1, 2), NOW)).isEmpty();
+        assertThat(new ClusterConditions(1, 0).of(TWO_NODES, roster(1, 2), NOW)).isEmpty();
     }
 
     @Test
     void missing_nodes_and_members_of_another_cluster_are_named() {
-        assertThat(new ClusterFindings(1, 3).of(TWO_NODES, roster(7), NOW))
-                .map(Finding::getWhat)
+        assertThat(new ClusterConditions(1, 3).of(TWO_NODES, roster(7), NOW))
+                .map(Condition::getWhat)
                 .containsExactly(
                         "The store is used by node-7, which this node's cluster lacks.",
                         "The cluster has 2 of 3 nodes.");
@@ -48,13 +48,13 @@ final class ClusterFindingsTest {
                         .build());
         var later = NOW.plus(Duration.ofDays(1));
 
-        assertThat(new ClusterFindings(1, 3).of(TWO_NODES, missing, later))
-                .map(Finding::getWhat)
+        assertThat(new ClusterConditions(1, 3).of(TWO_NODES, missing, later))
+                .map(Condition::getWhat)
                 .contains(
                         "Node node-3 is removed: it does not reach the store, although other nodes do (2030-01-02T03:04:05Z).");
-        assertThat(new ClusterFindings(1, 0).of(TWO_NODES, missing, NOW)).hasSize(1);
-        assertThat(new ClusterFindings(1, 0).of(TWO_NODES, missing, later)).isEmpty();
-        assertThat(new ClusterFindings(1, 0).of(TWO_NODES, replaced, NOW)).isEmpty();
+        assertThat(new ClusterConditions(1, 0).of(TWO_NODES, missing, NOW)).hasSize(1);
+        assertThat(new ClusterConditions(1, 0).of(TWO_NODES, missing, later)).isEmpty();
+        assertThat(new ClusterConditions(1, 0).of(TWO_NODES, replaced, NOW)).isEmpty();
     }
 
     private static Roster roster(long... ids) {

@@ -1,0 +1,66 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.conditions.ConditionKind;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Unsettled;
+import dev.parvi.protobuf.Condition;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessLine;
+import dev.parvi.protobuf.ProcessState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds the conditions of one process in its journal: steps that fail or have given up, rejected commands, and unsettled effects. Not for applications. */
+public final class ProcessConditions {
+    /** Only events have the error of an attempt, and the last attempt is among the latest events. */
+    private static final int EVENTS_MAX = 100;
+
+    private ProcessConditions() {}
+
+    /** The subject of each condition is the process. */
+    public static CompletableFuture<List<Condition>> of(Logs logs, String process, ProcessState state) {
+        return ProcessTimeline.read(logs, process, state, EVENTS_MAX).thenApply(timeline -> {
+            var conditions = new ArrayList<Condition>();
+            for (var place = 0; place < state.getCallsCount(); place++) {
+                var line = timeline.lineOf(place);
+                of(process, state, state.getCalls(place), line)
+                        .ifPresent(found -> conditions.add(
+                                found.setSince(line.getFailedAtCount() > 0 ? line.getFailedAt(0) : line.getTime())
+                                        .build()));
+            }
+            var count = Unsettled.count(state);
+            if (count > 0)
+                conditions.add(ConditionKind.UNSETTLED_EFFECTS
+                        .of(
+                                process,
+                                "It has left " + (count == 1 ? "an unsettled effect" : count + " unsettled effects")
+                                        + ", such as a charge without an answer or a signal that it has not taken.")
+                        .setSince(state.getUnsettled(0).getTime())
+                        .build());
+            return conditions;
+        });
+    }
+
+    private static Optional<Condition.Builder> of(
+            String process, ProcessState state, ProcessCall call, ProcessLine line) {
+        var isStep = call.getKind() == ProcessCall.Kind.STEP;
+        var start = "In " + process + ", " + Calls.describe(call);
+        var error = line.getFailure().isEmpty() ? "." : ": " + line.getFailure() + ".";
+        if (isStep && Calls.isOpen(call) && call.getAttempts() > 0 && state.getStatus() == ProcessInfo.Status.RUNNING)
+            return Optional.of(ConditionKind.FAILING_STEPS.of(
+                    process, start + " has failed in attempt " + call.getAttempts() + error));
+        if (!call.hasRejection()) return Optional.empty();
+        if (isStep && !call.getRejects())
+            return Optional.of(ConditionKind.STEP_GIVEN_UP.of(process, start + " has given up" + error));
+        // A query has no number.
+        return call.getNumber() > 0
+                ? Optional.of(ConditionKind.COMMAND_REJECTED.of(
+                        process,
+                        start + " was rejected with " + call.getRejection().getCode() + "."))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,114 @@
+package dev.parvi.runtime.consumers;
+
+import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.conditions.ConditionKind;
+import dev.parvi.core.conditions.Conditions;
+import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.Condition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+
+/**
+ * Remembers which steps fail on this node, and what consumers and processes have given up here. The store has all of that too, but only by
+ * entity, so a search would grow with the number of entities. No text of a failure is kept, because a deletion could not erase it. Thread-safe.
+ */
+public final class RecentFailures {
+    private static final int STEPS_MAX = 10_000;
+
+    /** A step that fails once and then succeeds is no problem. */
+    private static final Duration FAILING_AFTER = Duration.ofSeconds(10);
+
+    private static final int HOURS_SHOWN = 24;
+
+    private final InstantSource clock;
+
+    /** The time of the first failure of each step. The step that has failed last is the last one. */
+    private final SequencedMap<Step, Instant> failing = new LinkedHashMap<>();
+
+    private final Map<Subject, GivenUp> givenUp = new LinkedHashMap<>();
+
+    private record Step(String process, int place) {}
+
+    private record Subject(ConditionKind kind, String consumer) {}
+
+    private record Case(Instant time, String entity, String what) {}
+
+    private static final class GivenUp {
+        /** By the start of each hour. */
+        final TreeMap<Instant, Long> counts = new TreeMap<>();
+
+        /** The latest first. */
+        final Deque<Case> latest = new ArrayDeque<>();
+    }
+
+    public RecentFailures(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    synchronized void onAttemptEnded(String consumer, String process, int place, String step, AttemptEnd end) {
+        var first = failing.remove(new Step(process, place));
+        if (end == AttemptEnd.FAILED) failing.put(new Step(process, place), first == null ? clock.instant() : first);
+        if (failing.size() > STEPS_MAX) failing.pollFirstEntry();
+        if (end == AttemptEnd.GIVEN_UP)
+            onGivenUp(ConditionKind.STEP_GIVEN_UP, consumer, process, "In " + process + ", " + step + " has given up.");
+    }
+
+    public synchronized void onGivenUp(ConditionKind kind, String consumer, String entity, String what) {
+        var now = clock.instant();
+        var known = givenUp.computeIfAbsent(new Subject(kind, consumer), _ -> new GivenUp());
+        known.counts.merge(now.truncatedTo(ChronoUnit.HOURS), 1L, Long::sum);
+        known.latest.addFirst(new Case(now, entity, what));
+        if (known.latest.size() > Conditions.EXAMPLES_MAX) known.latest.removeLast();
+    }
+
+    /**
+     * Returns the processes of a type whose steps have been failing for a while, the latest failure first. A process
+     * may have continued on another node or may have been cancelled since, so the caller must check its state.
+     */
+    synchronized SequencedSet<String> suspects(String type) {
+        var before = clock.instant().minus(FAILING_AFTER);
+        var prefix = EntityName.prefixOf(type);
+        var suspects = new LinkedHashSet<String>();
+        failing.reversed().forEach((step, first) -> {
+            if (step.process.startsWith(prefix) && !first.isAfter(before)) suspects.add(step.process);
+        });
+        return suspects;
+    }
+
+    /** Forgets the steps of a process, until one of them fails again. */
+    synchronized void forget(String process) {
+        failing.keySet().removeIf(step -> step.process.equals(process));
+    }
+
+    /** Returns what was given up within the last day. */
+    public synchronized List<Condition> givenUp() {
+        var oldest = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS_SHOWN, ChronoUnit.HOURS);
+        var conditions = new ArrayList<Condition>();
+        givenUp.forEach((subject, known) -> {
+            known.counts.headMap(oldest).clear();
+            known.latest.removeIf(each -> each.time.isBefore(oldest));
+            var cases = known.latest.stream()
+                    .map(each -> subject.kind
+                            .of(subject.consumer, each.what)
+                            .addEntities(each.entity)
+                            .setSince(Timestamps.fromMillis(each.time.toEpochMilli())));
+            conditions.addAll(Conditions.examplesOf(
+                    cases.toList(),
+                    known.counts.values().stream().mapToLong(Long::longValue).sum()));
+        });
+        return conditions;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.parvi.runtime.consumers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.core.conditions.Conditions;
+import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
+import dev.parvi.protobuf.Condition;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class RecentFailuresTest {
+    private Instant now = Instant.parse("2030-01-02T03:04:05Z");
+    private final RecentFailures failures = new RecentFailures(() -> now);
+
+    @Test
+    void a_step_is_suspected_from_ten_seconds_after_its_first_failure_until_it_ends() {
+        end("wire/a", 0, AttemptEnd.FAILED);
+        end("wire/b", 0, AttemptEnd.FAILED);
+        end("wires/c", 0, AttemptEnd.FAILED);
+        assertThat(failures.suspects("wire")).isEmpty();
+
+        now = now.plusSeconds(10);
+        end("wire/a", 0, AttemptEnd.FAILED);
+        end("wire/a", 1, AttemptEnd.ANSWERED);
+        assertThat(failures.suspects("wire")).containsExactly("wire/a", "wire/b");
+
+        end("wire/a", 0, AttemptEnd.ANSWERED);
+        end("wire/b", 0, AttemptEnd.GIVEN_UP);
+        assertThat(failures.suspects("wire")).isEmpty();
+    }
+
+    @Test
+    void only_the_latest_failing_steps_are_kept() {
+        for (var n = 0; n < 10_500; n++) end("wire/" + n, 0, AttemptEnd.FAILED);
+        now = now.plusSeconds(10);
+
+        assertThat(failures.suspects("wire"))
+                .hasSize(10_000)
+                .startsWith("wire/10499")
+                .endsWith("wire/500");
+    }
+
+    @Test
+    void what_was_given_up_is_counted_for_a_day() {
+        for (var n = 0; n < 5; n++) end("wire/old" + n, 0, AttemptEnd.GIVEN_UP);
+        now = now.plus(Duration.ofHours(20));
+        end("wire/new", 0, AttemptEnd.GIVEN_UP);
+        assertThat(Conditions.merged(failures.givenUp()))
+                .map(Condition::getCount)
+                .containsExactly(6L);
+
+        now = now.plus(Duration.ofHours(5));
+        assertThat(Conditions.merged(failures.givenUp()))
+                .map(Condition::getWhat)
+                .containsExactly("In wire/new, the step has given up.");
+
+        now = now.plus(Duration.ofHours(20));
+        assertThat(failures.givenUp()).isEmpty();
+    }
+
+    @Test
+    void a_consumer_is_stuck_only_if_its_oldest_event_stays_the_same() {
+        var first = new ConsumerLag.Oldest(0, 1_000, 1_000);
+
+        assertThat(first.conditionOf("mails")).isEmpty();
+        assertThat(first.followedBy(new ConsumerLag.Oldest(1, 121_000, 121_000)).conditionOf("mails"))
+                .map(Condition::getName)
+                .contains("consumer-behind");
+        assertThat(first.followedBy(new ConsumerLag.Oldest(0, 121_000, 121_000)).conditionOf("mails"))
+                .map(Condition::getName)
+                .contains("stuck-consumer");
+    }
+
+    private void end(String process, int place, AttemptEnd end) {
+        failures.onAttemptEnded("wire-process", process, place, "the step", end);
+    }
+}
