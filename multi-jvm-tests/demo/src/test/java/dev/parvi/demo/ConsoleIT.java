@@ -91,16 +91,63 @@ final class ConsoleIT {
     }
 
     @Test
-    void a_failing_task_is_on_the_first_page_with_its_node_and_reason() {
-        page.route("**/top", route -> {
-            var real = route.fetch();
-            var failing = "\"failingTasks\":[{\"task\":\"kafka\",\"seconds\":42,\"reason\":\"no login\"}]";
-            var body = real.text().replace("\"failingTasks\":[]", failing);
-            route.fulfill(new Route.FulfillOptions().setResponse(real).setBody(body));
-        });
-        assertThat(page.locator("main")).containsText("The task kafka of node-1 has been failing for 42 s: no login");
-        assertThat(page.locator("main")).containsText("Unhealthy: node-1.");
+    void an_entity_without_events_is_not_green_and_an_id_is_found_without_its_type() {
+        console.go("entity/account/alcie");
+        assertThat(page.getByLabel("Conditions")).containsText("It has no events.");
+
+        page.getByRole(AriaRole.SEARCH).locator("input").fill("alice");
+        page.keyboard().press("Enter");
+        page.getByRole(AriaRole.LINK, named("account/alice")).click();
+        assertThat(page.getByLabel("State as JSON")).containsText("balance");
+    }
+
+    @Test
+    void the_place_survives_a_reload_and_the_back_button() throws IOException {
+        for (var n = 0; n < 51; n++) deposit("account/page" + (100 + n), 1);
+        console.go("entities/account");
+        var found = console.table("Entities of type account");
+        page.getByLabel("Ids that start with").fill("page");
+        assertThat(found.locator("tbody tr").first()).containsText("page100");
+        page.getByRole(AriaRole.BUTTON, named("Next page")).press("Enter");
+        assertThat(found.locator("tbody tr")).hasCount(1);
+        assertThat(page.getByRole(AriaRole.BUTTON, named("Next page"))).isFocused();
+
+        page.reload();
+        found.getByText("account/page150").click();
+        page.goBack();
+        assertThat(found.locator("tbody tr")).hasCount(1);
+        page.goBack();
+        assertThat(found.locator("tbody tr")).hasCount(50);
+        assertThat(page.getByLabel("Ids that start with")).hasValue("page");
+    }
+
+    @Test
+    void a_page_that_was_opened_during_an_outage_recovers() {
+        page.route("**/processes", Route::abort);
+        console.go("processes");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("This node does not respond");
+
         page.unrouteAll();
+
+        assertThat(console.table("Processes")).isVisible();
+        console.expectComplaints("ERR_FAILED");
+    }
+
+    @Test
+    void a_command_that_follows_another_is_no_retry_and_the_focus_stays() throws IOException {
+        console.go("entity/account/again");
+        for (var command : List.of("deposit", "withdraw")) {
+            page.getByLabel("Command or query").selectOption("account_" + command);
+            page.getByLabel("amount").fill("7");
+            page.keyboard().press("Enter");
+            assertThat(page.getByText("Answered at revision")).isVisible();
+            assertThat(page.getByLabel("amount")).isFocused();
+        }
+        page.getByLabel("Command or query").selectOption("account_deposit");
+        console.send("deposit");
+
+        assertThat(page.getByText("Answered at revision 3.")).isVisible();
+        assertThat(balance("again")).contains("\"balance\":\"7\"");
     }
 
     @Test
@@ -360,11 +407,14 @@ final class ConsoleIT {
         failed.getByText("Repeat").click();
         assertThat(failed).containsText("Deliver this event again now?");
         failed.getByText("Cancel").click();
+        assertThat(failed.getByText("Repeat")).isFocused();
         failed.getByText("Skip").click();
         console.picture("consumers");
         failed.getByText("Skip").click();
         assertThat(console.table("Events that failed")).not().containsText("<img src=x>");
         assertThat(console.row("Consumers", "transfer-steps")).containsText("none");
+        console.go("");
+        assertThat(page.getByLabel("Conditions")).containsText("Event 2 of transfer/<img src=x> was skipped.");
     }
 
     @Test

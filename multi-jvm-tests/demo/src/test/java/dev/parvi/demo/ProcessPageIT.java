@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("console")
 final class ProcessPageIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String HELD = "held";
 
     @TempDir
     static Path data;
@@ -54,6 +56,7 @@ final class ProcessPageIT {
 
         @Override
         protected WireResult run(WireRequest request, ProcessContext process) {
+            if (process.id().equals(HELD)) throw new IllegalStateException("a bug");
             process.step("screen", key -> {
                 if (process.id().equals(MARKUP)) throw new IOException(MARKUP);
                 if (screenings.incrementAndGet() < 3) throw new IOException("the sanctions list answered 503");
@@ -110,7 +113,7 @@ final class ProcessPageIT {
         assertThat(console.row("Timeline", "waits for the signal Approve")).isVisible();
         assertThat(page.getByLabel("Request", exactly())).containsText("\"to\": \"bob\"");
 
-        TestNode.send("POST", cluster.url() + "/wire/w1/approve", "{}");
+        console.send("approve");
 
         assertThat(page.getByLabel("Result", exactly())).containsText("\"outcome\": \"COMPLETED\"");
         var screening = console.row("Timeline", "screen");
@@ -124,13 +127,39 @@ final class ProcessPageIT {
                                 .boundingBox())
                         .x);
         assertThat(page.getByLabel("Unsettled effects")).containsText("the step \"charge fee\" with the key");
-        assertThat(page.getByLabel("Problems")).containsText("It has left an unsettled effect");
+        assertThat(page.getByLabel("Conditions")).containsText("It has left an unsettled effect");
         assertThat(new AxeBuilder(page).analyze().getViolations()).isEmpty();
         console.picture("process");
 
-        console.go("processes");
-        page.getByLabel("Status").selectOption("unsettled");
+        console.go("");
+        assertThat(page.getByLabel("Conditions")).containsText("wire/w1 has left an unsettled effect.");
+        assertThat(page.getByText("No problems found")).hasCount(0);
+        assertThat(new AxeBuilder(page).analyze().getViolations()).isEmpty();
+        console.picture("conditions");
+        page.locator("li:has-text('unsettled-effects')")
+                .getByText("All of wire")
+                .click();
         assertThat(console.table("Processes").locator("tbody td:first-child")).hasText(new String[] {"wire/w1"});
+        page.getByText("wire/w1").click();
+        page.getByText("Mark as settled").click();
+        page.getByLabel("Confirmation").getByText("Mark as settled").click();
+        assertThat(console.row("Timeline", "marked as settled")).containsText("charge fee");
+        assertThat(page.getByLabel("Unsettled effects")).hasCount(0);
+    }
+
+    @Test
+    void a_held_process_is_found_from_the_first_page_and_is_retried_and_abandoned() throws IOException {
+        begin(HELD);
+        page.getByLabel("Conditions").locator("a:text-is('wire/" + HELD + "')").click();
+
+        page.getByText("Retry", new Page.GetByTextOptions().setExact(true)).click();
+        page.getByLabel("Confirmation").getByText("Retry").click();
+        assertThat(page.getByLabel("Confirmation")).hasCount(0);
+        page.getByRole(AriaRole.BUTTON, OpenConsole.named("Abandon")).click();
+        page.getByLabel("Confirmation").getByText("Abandon").click();
+
+        assertThat(console.row("Timeline", "abandoned")).isVisible();
+        assertThat(page.getByText("It was cancelled")).isVisible();
     }
 
     @Test

@@ -2,26 +2,23 @@
 import { useState } from "preact/hooks";
 import { Line } from "./charts.js";
 import { ownersOf, seated } from "./cluster.js";
+import { ConditionList, FoldedConditions } from "./conditions.js";
 import { html } from "./html.js";
 import { usePolled } from "./node.js";
-import { Badge, Busiest, EntityLink, FailingTasks, Table } from "./parts.js";
+import { Badge, Busiest, EntityLink, Problem, Table } from "./parts.js";
 import { count, counted, rate } from "./text.js";
 
 const HOTTEST = 10;
-const CONSUMERS_INTERVAL = 5_000;
+const CONDITIONS_INTERVAL = 5_000;
 
 export function ClusterPage({ cluster }) {
   const { overview, samples } = cluster;
   return html`
     <h1>Cluster</h1>
     <p class="help"><span class="id">${overview.name}</span> on <span class="id">${overview.store}</span></p>
-    <${FailingConsumers} />
-    <${FailingTasks} tasks=${overview.failingTasks} />
-    <${Risks} risks=${overview.risks} />
+    <${Conditions} />
     <section class="tiles" aria-label="Figures">
-      <${Tile} name="nodes" value=${count(overview.nodes.size)}>
-        <${Health} nodes=${seated(overview)} findings=${overview.findings} tasks=${overview.failingTasks} />
-      <//>
+      <${Tile} name="nodes" value=${count(overview.nodes.size)} />
       <${Tile} name="entities in memory" value=${count(overview.live)}>
         <${Line} label="Entities in memory" samples=${samples} valueOf=${(each) => each.live} unit=${count} />
       <//>
@@ -78,39 +75,21 @@ function Nodes({ overview }) {
   />`;
 }
 
-const isHealthy = (node) => node.state === "up" && node.isReachable && !node.isSilent;
-
-function Health({ nodes, findings, tasks }) {
-  const unwell = nodes.filter((node) => !isHealthy(node) || tasks.some((task) => task.node.address === node.address)).map((node) => node.name);
-  const problems = [...findings.map(({ what }) => what), ...(unwell.length > 0 ? [`Unhealthy: ${unwell.join(", ")}.`] : [])];
-  return problems.length === 0 ? html`<p class="well">All nodes are healthy.</p>` : html`<p class="unwell">${problems.join(" ")}</p>`;
-}
-
-function Risks({ risks }) {
-  if (risks.length === 0) return null;
+/** An old answer says nothing about the present, so the page is green only while the node responds. */
+function Conditions() {
+  const { data, failure } = usePolled("/conditions", CONDITIONS_INTERVAL);
+  const withSeverity = (...severities) => data?.conditions.filter(({ severity }) => severities.includes(severity)) ?? [];
   return html`
-    <details class="risks">
-      <summary class="unwell">${counted(risks.length, "risk", "risks")}: ${[...new Set(risks.map(({ name }) => name))].join(", ")}</summary>
-      <ul class="findings" aria-label="Risks">
-        ${risks.map(({ name, what, remedy }) => html`<li key=${what}><span class="id">${name}</span> <strong>${what}.</strong> ${remedy}</li>`)}
-      </ul>
-    </details>
+    ${!failure?.silent && html`<${Problem} failure=${failure} />`}
+    ${data?.healthy && !failure && html`<p class="well">No problems found.</p>`}
+    <${ConditionList} label="Conditions" conditions=${withSeverity("CRITICAL", "WARNING", "NOTICE")} />
+    <${FoldedConditions} label="Risks" noun=${["risk"]} conditions=${withSeverity("RISK")} />
   `;
 }
 
-function FailingConsumers() {
-  const { data } = usePolled("/consumers", CONSUMERS_INTERVAL);
-  const failing = (data?.consumers ?? []).filter(({ name, held, stopped }) => !name.startsWith(".") && (stopped || held.some(({ attempts }) => attempts > 0)));
-  return failing.map(
-    ({ name, held, stopped }) =>
-      html`<p key=${name} class="unwell">The consumer <a href="#/consumers">${name}</a> ${stopped ? "is stopped" : `holds ${counted(held.length, "entity", "entities")}`}.</p>`,
-  );
-}
-
-/** The state as text, not only as a colour. */
 function State({ node }) {
   const description = [node.state, !node.isReachable && "unreachable", node.isReachable && node.isSilent && "silent", node.isOldest && "coordinator"];
-  return html`<span class=${isHealthy(node) ? "well" : "unwell"}>${description.filter(Boolean).join(", ")}</span>`;
+  return description.filter(Boolean).join(", ");
 }
 
 function ShardMap({ overview }) {

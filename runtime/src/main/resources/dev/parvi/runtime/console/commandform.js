@@ -3,22 +3,23 @@ import { useEffect, useState } from "preact/hooks";
 import { Field } from "./fields.js";
 import { html } from "./html.js";
 import { Problem } from "./parts.js";
-import { ask, clientPath, send } from "./node.js";
+import { Failure, clientPath, send, useAnswer } from "./node.js";
 import { operationsOf, requestOf } from "./operations.js";
 
-export function CommandForm({ type, id, settings }) {
-  const [contract, setContract] = useState(null);
-  const [failure, setFailure] = useState(null);
+/** preferred: the rpc that is selected until the operator chooses one. */
+export function CommandForm({ type, id, preferred = "", settings }) {
+  const { data: contract, failure } = useAnswer(clientPath("/openapi.json"));
   const [chosen, setChosen] = useState("");
   // Keeps the key and the fields of each operation while another one is selected.
   const [drafts, setDrafts] = useState({});
-  useEffect(() => {
-    ask(clientPath("/openapi.json")).then(setContract, setFailure);
-  }, []);
   const operations = contract ? operationsOf(contract, type) : [];
-  const operation = operations.find((each) => each.name === chosen) ?? operations[0];
+  const operation = operations.find((each) => each.name === chosen) ?? operations.find(({ label }) => label.replaceAll("_", "") === preferred.toLowerCase()) ?? operations[0];
   const draft = drafts[operation?.name] ?? NEW_DRAFT;
-  const change = (part) => setDrafts((before) => ({ ...before, [operation.name]: { ...(before[operation.name] ?? draft), ...part } }));
+  const change = (part) =>
+    setDrafts((before) => ({
+      ...(part.answer && !operation.isQuery ? withNewKeys(before) : before),
+      [operation.name]: { ...(before[operation.name] ?? draft), ...part },
+    }));
   useEffect(() => {
     if (operation && draft.key === null) change({ key: newKey() });
   });
@@ -34,19 +35,28 @@ export function CommandForm({ type, id, settings }) {
         </select>
       </label>
       <p class="help">${operation.summary}</p>
-      <${Form} key=${operation.name} contract=${contract} operation=${operation} id=${id} draft=${draft} onChange=${change} isAllowed=${settings.commands || operation.isQuery} />
+      <${Form} key=${operation.name} contract=${contract} operation=${operation} id=${id} draft=${draft} onChange=${change} onSend=${() => setChosen(operation.name)} isAllowed=${settings.commands || operation.isQuery} />
     `}
   `;
 }
 
+/** After another command, sending an answered one again is a new command, and no retry. */
+const withNewKeys = (drafts) =>
+  Object.fromEntries(Object.entries(drafts).map(([name, draft]) => [name, draft.answer ? { ...draft, key: null, answer: null } : draft]));
+
 /** isUnknown: the outcome is unknown, so the key must not change automatically. */
 const NEW_DRAFT = { key: null, values: {}, isSure: false, isSending: false, isUnknown: false, answer: null, failure: null };
 
-function Form({ contract, operation, id, draft, onChange, isAllowed }) {
+function Form({ contract, operation, id, draft, onChange, onSend, isAllowed }) {
   const { key, values, isSure, isSending, isUnknown, answer, failure } = draft;
-  const set = (name, value) => onChange({ values: { ...values, [name]: value }, ...(answer && !isUnknown && { key: newKey(), answer: null }) });
+  // A disabled form would lose the focus, so it only ignores changes while it is being sent.
+  const set = (name, value) => onChange(isSending ? {} : { values: { ...values, [name]: value }, ...(answer && !isUnknown && { key: newKey(), answer: null }) });
   const submit = (event) => {
     event.preventDefault();
+    if (isSending) return;
+    const missing = operation.fields.find(({ name, place }) => place === "path" && values[name] === undefined);
+    if (missing) return void onChange({ answer: null, failure: new Failure(`Fill in ${missing.name}.`) });
+    onSend();
     onChange({ isSending: true, answer: null, failure: null });
     const { path, ...request } = requestOf(operation, id, values, key);
     send(clientPath(path), request).then(
@@ -56,7 +66,7 @@ function Form({ contract, operation, id, draft, onChange, isAllowed }) {
   };
   return html`
     <form onSubmit=${submit}>
-      <fieldset class="command" disabled=${isSending}>
+      <fieldset class="command" aria-busy=${isSending}>
       ${operation.fields.map(({ name, schema, help }) => html`<${Field}
         key=${name}
         contract=${contract}
@@ -96,7 +106,7 @@ function Outcome({ answer }) {
   const revision = answer.headers.get("ETag")?.replaceAll('"', "");
   const isReplay = answer.headers.get("Idempotency-Replayed") === "true";
   return html`
-    <p class="well">Answered${revision && ` at revision ${revision}`}${isReplay && ": the stored answer of an earlier attempt"}.</p>
+    <p class=${isReplay ? "unwell" : "well"}>Answered${revision && ` at revision ${revision}`}${isReplay && " with the stored answer of an earlier attempt, so nothing was executed now"}.</p>
     ${answer.body && html`<pre tabindex="0" aria-label="Reply">${JSON.stringify(answer.body, null, 2)}</pre>`}
   `;
 }

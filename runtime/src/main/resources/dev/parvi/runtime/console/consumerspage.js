@@ -1,5 +1,6 @@
 /** The consumers: the progress of each, and the failed events, which can be retried or skipped. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
+import { Actions } from "./actions.js";
 import { html } from "./html.js";
 import { EntityLink, Problem, Table, waitingOf } from "./parts.js";
 import { entityPath, send, timelineLink, usePolled } from "./node.js";
@@ -61,7 +62,7 @@ function Failed({ failed, isAllowed }) {
           held.failure,
           count(held.attempts),
           held.nextAttempt ? moment(held.nextAttempt) : "when you repeat it",
-          html`<${Decision} held=${held} isAllowed=${isAllowed} />`,
+          html`<${Actions} actions=${decisionsOn(held)} isAllowed=${isAllowed} />`,
         ],
       }))}
     />
@@ -73,6 +74,7 @@ function Failed({ failed, isAllowed }) {
 function RepeatAll({ selected, onDone }) {
   const [progress, setProgress] = useState({ done: 0, of: 0, failure: null });
   const isRunning = progress.done < progress.of && !progress.failure;
+  const canRepeat = !isRunning && selected.length > 0;
   async function repeat() {
     const of = selected.length;
     setProgress({ done: 0, of, failure: null });
@@ -89,45 +91,15 @@ function RepeatAll({ selected, onDone }) {
   }
   return html`
     <p class="slider">
-      ${selected.length > 0 && html`<button type="button" disabled=${isRunning} onClick=${repeat}>Repeat ${counted(selected.length, "selected event")}</button>`}
+      ${(selected.length > 0 || progress.of > 0) &&
+      html`<button type="button" aria-disabled=${!canRepeat} onClick=${() => canRepeat && repeat()}>Repeat ${counted(selected.length, "selected event")}</button>`}
       <span role="status">${progress.of > 0 && `Repeated ${count(progress.done)} of ${count(progress.of)}.`}</span>
     </p>
     <${Problem} failure=${progress.failure} />
   `;
 }
 
-const QUESTIONS = {
-  retry: { label: "Repeat", question: "Deliver this event again now?" },
-  skip: { label: "Skip", question: "Never deliver this event to the consumer? Its effects will be missing." },
-};
-
-/** Repeats or skips an event after a confirmation. */
-function Decision({ held, isAllowed }) {
-  const [chosen, setChosen] = useState("");
-  const [failure, setFailure] = useState(null);
-  const [isSent, setSent] = useState(false);
-  // Another attempt has failed.
-  useEffect(() => setSent(false), [held.attempts, held.nextAttempt]);
-  const decide = () => {
-    setSent(true);
-    setFailure(null);
-    resolve(chosen, held).then(
-      () => setChosen(""),
-      (failure) => (setSent(false), setFailure(failure)),
-    );
-  };
-  if (!chosen)
-    return html`<span class="choices">
-      ${Object.entries(QUESTIONS).map(([kind, { label }]) => html`<button key=${kind} type="button" class="quiet" disabled=${!isAllowed || isSent} onClick=${() => setChosen(kind)}>${label}</button>`)}
-    </span>`;
-  return html`
-    <div role="group" aria-label="Confirmation">
-      ${QUESTIONS[chosen].question}
-      <${Problem} failure=${failure} />
-      <span class="choices">
-        <button type="button" disabled=${isSent} onClick=${decide}>${QUESTIONS[chosen].label}</button>
-        <button type="button" class="quiet" onClick=${() => (setChosen(""), setFailure(null))}>Cancel</button>
-      </span>
-    </div>
-  `;
-}
+const decisionsOn = (held) => [
+  { label: "Repeat", question: "Deliver this event again now?", run: () => resolve("retry", held) },
+  { label: "Skip", question: "Never deliver this event to the consumer? Its effects will be missing.", run: () => resolve("skip", held) },
+];

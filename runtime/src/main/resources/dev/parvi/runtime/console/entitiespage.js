@@ -1,16 +1,15 @@
 /** The entities of a type, and the statistics of the type. */
-import { useEffect, useState } from "preact/hooks";
 import { Line } from "./charts.js";
-import { Filters } from "./filters.js";
+import { Filters, indexesOf, queryOf } from "./filters.js";
 import { html } from "./html.js";
-import { Facts, Problem, Table, EntityLink } from "./parts.js";
-import { afterPause, ask, clientPath, usePolled } from "./node.js";
+import { Facts, Paging, Problem, Table, EntityLink } from "./parts.js";
+import { clientPath, useAnswer, usePolled } from "./node.js";
+import { usePlace } from "./place.js";
 import { ago, bytes, count, millis, millisOf, rate } from "./text.js";
 
 const PAGE = 50;
 const TYPING_PAUSE = 200;
 const SIZE_INTERVAL = 60_000;
-const NOTHING = { entities: [], next: "", failure: null, isDone: false };
 
 export function EntitiesPage({ path, cluster }) {
   const { types, unservedTypes } = cluster.overview;
@@ -89,38 +88,23 @@ function TypeStorage({ type }) {
 }
 
 function EntityList({ type }) {
-  const [conditions, setConditions] = useState("prefix=");
-  const [known, setKnown] = useState(NOTHING);
-  const [cursor, setCursor] = useState("");
-  const [attempt, setAttempt] = useState(1);
-  // Loads a page when the cursor changes, and cancels requests for other conditions.
-  useEffect(() => {
-    const path = clientPath(`/${type}?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}&${conditions}`);
-    return afterPause(TYPING_PAUSE, (signal) =>
-      ask(path, signal).then(
-        ({ entities, next }) =>
-          setKnown((before) => ({ entities: cursor ? [...before.entities, ...entities] : entities, next: next ?? "", failure: null, isDone: true })),
-        (failure) => signal.aborted || setKnown((before) => ({ ...before, failure, isDone: true })),
-      ),
-    );
-  }, [type, conditions, cursor, attempt]);
-  const begin = (query) => {
-    setConditions(query);
-    setCursor("");
-  };
-  const more = () => {
-    setCursor(known.next);
-    setAttempt(attempt + 1);
-  };
+  const { data: contract, failure } = useAnswer(clientPath("/openapi.json"));
+  return contract ? html`<${FilteredList} type=${type} indexes=${indexesOf(contract, type)} />` : html`<${Problem} failure=${failure} />`;
+}
+
+function FilteredList({ type, indexes }) {
+  const [{ cursor = "", ...filter }, go] = usePlace();
+  const path = clientPath(`/${type}?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}&${queryOf(indexes, filter)}`);
+  const { data, failure } = useAnswer(path, { pauseMillis: TYPING_PAUSE });
   return html`
-    <${Filters} type=${type} onChange=${begin} />
-    <${Problem} failure=${known.failure} />
+    <${Filters} indexes=${indexes} filter=${filter} onChange=${go} />
+    <${Problem} failure=${failure} />
     <${Table}
       caption="Entities of type ${type}"
       heads=${["entity", ["revision", "number"]]}
-      rows=${known.entities.map(({ id, revision }) => ({ key: id, cells: [html`<${EntityLink} name="${type}/${id}" />`, revision] }))}
-      empty=${known.isDone && !known.next ? "There is no such entity." : ""}
+      rows=${(data?.entities ?? []).map(({ id, revision }) => ({ key: id, cells: [html`<${EntityLink} name="${type}/${id}" />`, revision] }))}
+      empty=${data && !data.next ? "There is no such entity." : ""}
     />
-    ${known.next && html`<button type="button" disabled=${known.next === cursor && !known.failure} onClick=${more}>More</button>`}
+    <${Paging} cursor=${cursor} next=${data?.next} onChange=${(to) => go({ ...filter, cursor: to }, { isStep: true })} />
   `;
 }

@@ -1,9 +1,11 @@
 /** One entity or process: its diagnosis, state, history and events, and a form for commands. */
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { CommandForm } from "./commandform.js";
+import { ConditionList, FoldedConditions } from "./conditions.js";
 import { html } from "./html.js";
 import { EventList, Past } from "./past.js";
 import { Facts, Problem, Table } from "./parts.js";
+import { usePlace } from "./place.js";
 import { Process } from "./process.js";
 import { entityPath, usePolled } from "./node.js";
 import { ago, bytes, count, counted, millis, millisOf, moment, rate } from "./text.js";
@@ -13,7 +15,9 @@ const POLL_INTERVAL = 2_000;
 export function EntityPage({ path, settings }) {
   const name = path.join("/");
   const { data: known, failure } = usePolled(`/explain/${entityPath(name)}`, POLL_INTERVAL);
-  const [chosen, setChosen] = useState(null);
+  const [place, go] = usePlace();
+  const chosen = /^\d+$/.test(place.at) ? Number(place.at) : null;
+  const setChosen = (at) => go({ at: at?.toString() });
   // If the store does not respond, the last known revision remains.
   const lastHead = useRef(0);
   if (known?.stored && !known.stored.problem) lastHead.current = Number(known.stored.revision);
@@ -26,9 +30,10 @@ export function EntityPage({ path, settings }) {
         <section aria-label="State">
           <${Past} name=${name} head=${head} chosen=${chosen} onChoose=${setChosen} />
         </section>
-        <section aria-label="Command">
+        ${!isProcess &&
+        html`<section aria-label="Command">
           <${CommandForm} type=${path[0]} id=${path.slice(1).join("/")} settings=${settings} />
-        </section>
+        </section>`}
       </div>
       <h2>Events</h2>
       <${EventList} name=${name} head=${head} chosen=${chosen} onChoose=${setChosen} />
@@ -39,22 +44,25 @@ export function EntityPage({ path, settings }) {
   return html`
     <h1 class="id">${name}</h1>
     <${Problem} failure=${failure} />
-    ${known && html`<${Findings} known=${known} />`}
+    ${known && html`<${Conditions} name=${name} conditions=${known.conditions} isCurrent=${!failure} />`}
     ${isProcess
       ? html`
-          <${Process} name=${name} settings=${settings} />
-          <details class="more"><summary>Signals, events and location</summary>${stored}</details>
+          <${Process} name=${name} version=${JSON.stringify([head, known.pending])} settings=${settings} />
+          <details class="more" open=${chosen !== null || undefined}><summary>Events and location</summary>${stored}</details>
         `
       : stored}
   `;
 }
 
-function Findings({ known }) {
-  if (known.findings.length === 0) return html`<p class="well">No problems found.</p>`;
+function Conditions({ name, conditions, isCurrent }) {
+  if (conditions.length === 0) return isCurrent && html`<p class="well">No problems found.</p>`;
   return html`
-    <ul class="findings" aria-label="Problems">
-      ${known.findings.map(({ code, what, nextStep }) => html`<li key=${code}><strong>${what}</strong> ${nextStep}</li>`)}
-    </ul>
+    <${ConditionList} label="Conditions" own=${name} conditions=${conditions.filter(({ subject }) => subject === name)} />
+    <${FoldedConditions}
+      label="Problems of the cluster"
+      noun=${["problem of the cluster", "problems of the cluster"]}
+      conditions=${conditions.filter(({ subject }) => subject !== name)}
+    />
   `;
 }
 

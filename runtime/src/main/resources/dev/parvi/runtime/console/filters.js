@@ -1,12 +1,10 @@
 /** The conditions for a list of entities: the start of the id, or the fields of an index. */
-import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
-import { ask, clientPath } from "./node.js";
 import { resolve } from "./operations.js";
 
 /** Returns the indexes of a type, each with the names and schemas of its fields. */
-function indexesOf(contract, type) {
-  const list = contract?.paths[`/${type}`]?.get;
+export function indexesOf(contract, type) {
+  const list = contract.paths[`/${type}`]?.get;
   const parameters = new Map(list?.parameters.map((each) => [each.name, each]));
   const fieldOf = (name) => ({ name, schema: resolve(contract, parameters.get(name).schema.items), hasRange: parameters.has(`${name}.from`) });
   return (list?.["x-parvi-indexes"] ?? []).map((name) => ({ name, fields: name.split(", ").map(fieldOf) }));
@@ -19,31 +17,28 @@ function partsOf(index, values) {
 }
 
 /** A field for a time has the local time without a zone. */
-const textOf = (field, value) => (field.schema.format === "date-time" ? new Date(value).toISOString() : value);
+const textOf = (field, value) => (field.schema.format === "date-time" ? (new Date(value).toJSON() ?? value) : value);
 
-function queryOf(index, values) {
-  if (!index) return new URLSearchParams({ prefix: values[""] ?? "" }).toString();
+/** A filter has the values of fields by their names. Its other keys begin with a character that no field has. */
+const INDEX = "~index";
+const DESCENDING = "~descending";
+
+/** Returns the parameters of the list. */
+export function queryOf(indexes, values) {
+  const index = indexes.find(({ name }) => name === values[INDEX]);
+  if (!index) return `prefix=${encodeURIComponent(values.prefix ?? "")}`;
   const { shown, open } = partsOf(index, values);
   const query = new URLSearchParams();
   for (const field of shown)
     for (const name of field === open ? [`${field.name}.from`, `${field.name}.before`] : [field.name]) if (values[name]) query.set(name, textOf(field, values[name]));
-  if (open?.hasRange) query.set("orderBy", (values["-"] ? "-" : "") + open.name);
-  return query.toString();
+  if (open?.hasRange) query.set("orderBy", (values[DESCENDING] ? "-" : "") + open.name);
+  return query.toString().replaceAll("+", "%20");
 }
 
-/** onChange receives the parameters of the list. */
-export function Filters({ type, onChange }) {
-  const [contract, setContract] = useState(null);
-  const [{ chosen, values }, setState] = useState({ chosen: "", values: {} });
-  useEffect(() => {
-    // The list reports a node that does not respond.
-    ask(clientPath("/openapi.json")).then(setContract, () => {});
-  }, []);
-  const indexes = indexesOf(contract, type);
+export function Filters({ indexes, filter: values, onChange }) {
+  const chosen = values[INDEX] ?? "";
   const index = indexes.find(({ name }) => name === chosen);
-  const query = queryOf(index, values).replaceAll("+", "%20");
-  useEffect(() => onChange(query), [query]);
-  const set = (name, value) => setState({ chosen, values: { ...values, [name]: value } });
+  const set = (name, value) => onChange({ ...values, [name]: value });
   const input = (label, name, schema) => html`<${Value} key=${name} label=${label} schema=${schema} value=${values[name] ?? ""} onInput=${(value) => set(name, value)} />`;
   const { shown, open } = index ? partsOf(index, values) : { shown: [] };
   return html`
@@ -51,16 +46,16 @@ export function Filters({ type, onChange }) {
       ${indexes.length > 0 &&
       html`<label>
         By${" "}
-        <select aria-label="Index" value=${chosen} onChange=${(event) => setState({ chosen: event.target.value, values: {} })}>
+        <select aria-label="Index" value=${chosen} onChange=${(event) => onChange({ [INDEX]: event.target.value })}>
           <option value="">id</option>
           ${indexes.map(({ name }) => html`<option key=${name}>${name}</option>`)}
         </select>
       </label>`}
-      ${!index && input("Ids that start with", "", {})} ${shown.map(({ name, schema }) => input(`${name} is`, name, schema))}
+      ${!index && input("Ids that start with", "prefix", {})} ${shown.map(({ name, schema }) => input(`${name} is`, name, schema))}
       ${open?.hasRange &&
       html`
         ${input("or from", `${open.name}.from`, open.schema)} ${input("and before", `${open.name}.before`, open.schema)}
-        <label><input type="checkbox" checked=${Boolean(values["-"])} onChange=${(event) => set("-", event.target.checked)} /> descending</label>
+        <label><input type="checkbox" checked=${Boolean(values[DESCENDING])} onChange=${(event) => set(DESCENDING, event.target.checked)} /> descending</label>
       `}
     </p>
   `;

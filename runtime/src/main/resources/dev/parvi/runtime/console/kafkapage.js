@@ -1,7 +1,8 @@
 /** The topics that become commands, and those that receive events. */
+import { ConditionList } from "./conditions.js";
 import { html } from "./html.js";
 import { usePolled } from "./node.js";
-import { FailingTasks, Problem, Table, waitingOf } from "./parts.js";
+import { Problem, Table, waitingOf } from "./parts.js";
 import { ago, count } from "./text.js";
 
 const POLL_INTERVAL = 5_000;
@@ -12,7 +13,7 @@ export function KafkaPage({ cluster }) {
   return html`
     <h1>Kafka</h1>
     <${Problem} failure=${failure} />
-    <${FailingTasks} tasks=${cluster.overview.failingTasks.filter(({ task }) => task.startsWith("kafka"))} />
+    <${ConditionList} label="Failing tasks" conditions=${cluster.overview.conditions.filter(({ name }) => name === "failing-task")} />
     ${isUnused && html`<p class="none">This node has no topics in <code>parvi.kafka</code>.</p>`}
     ${data && !isUnused && html`<${Incoming} topics=${data.incoming} /><${Outgoing} topics=${data.outgoing} />`}
   `;

@@ -13,7 +13,7 @@ import { MovesPage } from "./movespage.js";
 import { usePolled } from "./node.js";
 import { ProcessesPage } from "./processespage.js";
 import { ScheduledPage } from "./scheduledpage.js";
-import { Search, focusSearch } from "./search.js";
+import { FoundPage, Search, focusSearch } from "./search.js";
 import { SignIn } from "./signin.js";
 import { clock } from "./text.js";
 import { TimelinePage } from "./timelinepage.js";
@@ -31,6 +31,7 @@ const PAGES = {
   kafka: { title: "Kafka", page: KafkaPage },
   entity: { title: "", page: EntityPage },
   timeline: { title: "", page: TimelinePage },
+  found: { title: "", page: FoundPage },
 };
 
 const THEMES = ["system", "light", "dark"];
@@ -48,7 +49,7 @@ function decoded(text) {
 }
 
 function useRoute() {
-  const read = () => location.hash.replace(/^#\/?/, "").split("/").map(decoded);
+  const read = () => location.hash.split("?")[0].replace(/^#\/?/, "").split("/").map(decoded);
   const [route, setRoute] = useState(read);
   useEffect(() => {
     const onChange = () => {
@@ -71,7 +72,7 @@ function useTheme() {
   return [theme, () => setTheme(THEMES[(THEMES.indexOf(theme) + 1) % THEMES.length])];
 }
 
-/** Keyboard shortcuts for the pages and the search. They can be switched off, and are ignored in input fields. */
+/** Keyboard shortcuts for the pages and the search. They can be switched off, and are ignored in forms and confirmations. */
 function useKeys() {
   const [areOn, setOn] = useState(() => localStorage.getItem("keys") !== "off");
   useEffect(() => {
@@ -79,7 +80,7 @@ function useKeys() {
     if (!areOn) return undefined;
     const pages = { c: "#/", m: "#/moves", n: "#/entities", v: "#/events", p: "#/processes", o: "#/consumers", s: "#/scheduled", k: "#/kafka" };
     const onKey = (event) => {
-      if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("input:not([type=range], [type=checkbox]), textarea, select")) return;
+      if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("input:not([type=range], [type=checkbox]), textarea, select, form, [role=group]")) return;
       if (event.key === "/") {
         event.preventDefault();
         focusSearch();
@@ -140,6 +141,7 @@ function Console() {
     </main>
     <footer>
       ${cluster.overview && html`Node: ${cluster.overview.asked}, ${cluster.overview.service} on Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
+      Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.${" "}
       <label><input type="checkbox" checked=${areKeysOn} onChange=${switchKeys} /> Keys: </label>
       <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>p</kbd> processes, <kbd>o</kbd> consumers, <kbd>s</kbd> scheduled, <kbd>k</kbd> Kafka
     </footer>

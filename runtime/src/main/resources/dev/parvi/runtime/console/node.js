@@ -3,13 +3,14 @@ import { useEffect, useState } from "preact/hooks";
 
 /** The URL of the management port, which may be behind a proxy. */
 const PORT = new URL("..", document.baseURI);
-/** A healthy node responds within three seconds. */
-const ANSWER_MAX = 8_000;
+/** A node waits up to ten seconds for its store before it reports that as a condition. */
+const ANSWER_MAX = 13_000;
 /** The time that a node waits for an entity. */
 const COMMAND_MAX = 70_000;
 /** The node limits the number of slow requests and reports that it is busy. */
 const BUSY_PAUSE = 300;
 const BUSY_TRIES = 5;
+const OUTAGE_PAUSE = 2_000;
 
 /** The browser discards the token when the tab is closed, and sends it to this node only. */
 const TOKEN = "token";
@@ -23,8 +24,9 @@ function withToken(headers = {}) {
 
 /** A failed request, with a message for the user. silent: there was no response, so the outcome of a command is unknown. */
 export class Failure extends Error {
-  constructor(message, { code = "", silent = false, body = null } = {}) {
+  constructor(message, { code = "", status = 0, silent = false, body = null } = {}) {
     super(message);
+    this.isPassing = silent || status >= 500;
     this.code = code;
     this.silent = silent;
     this.body = body;
@@ -45,7 +47,7 @@ async function exchange(path, request, signal, millis) {
     if (answer.ok) return answer;
     const isBusy = answer.status === 503 && answer.body?.code === "busy";
     if (!isBusy || tries === BUSY_TRIES) {
-      throw new Failure(answer.body?.detail ?? `The node returned the status ${answer.status}.`, { code: answer.body?.code, body: answer.body });
+      throw new Failure(answer.body?.detail ?? `The node returned the status ${answer.status}.`, { code: answer.body?.code, status: answer.status, body: answer.body });
     }
     await new Promise((done) => setTimeout(done, BUSY_PAUSE * Math.random() * tries));
   }
@@ -86,6 +88,38 @@ export function afterPause(millis, work) {
   };
 }
 
+/** For use in effects: asks after a pause, and again while the node does not respond or cannot serve the request. */
+function askUntilAnswered(path, pauseMillis, onAnswer, onFailure) {
+  let cancel = () => {};
+  const askAfter = (millis) => {
+    cancel = afterPause(millis, (signal) =>
+      ask(path, signal).then(onAnswer, (failure) => {
+        if (signal.aborted) return;
+        onFailure(failure);
+        if (failure.isPassing) askAfter(OUTAGE_PAUSE);
+      }),
+    );
+  };
+  askAfter(pauseMillis);
+  return () => cancel();
+}
+
+/** Returns the answer for a path, and asks again when the version changes. Keeps the last answer while the next one loads. */
+export function useAnswer(path, { version = "", pauseMillis = 0 } = {}) {
+  const [known, setKnown] = useState({ data: null, failure: null });
+  useEffect(
+    () =>
+      askUntilAnswered(
+        path,
+        pauseMillis,
+        (data) => setKnown({ data, failure: null }),
+        (failure) => setKnown((before) => ({ data: failure.isPassing ? before.data : null, failure })),
+      ),
+    [path, version],
+  );
+  return known;
+}
+
 /**
  * Polls a path while the page is visible, and immediately when the path changes or the page becomes visible. Keeps the last result while
  * the node does not respond.
@@ -106,7 +140,7 @@ export function usePolled(path, everyMillis) {
           setKnown((before) => ({ path, data: before.path === path ? before.data : null, failure }));
         }
       }
-      if (!controller.signal.aborted && everyMillis) timer = setTimeout(poll, everyMillis);
+      if (!controller.signal.aborted) timer = setTimeout(poll, everyMillis);
     }
     poll();
     document.addEventListener("visibilitychange", poll, { signal: controller.signal });

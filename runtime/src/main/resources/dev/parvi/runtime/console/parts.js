@@ -1,7 +1,8 @@
 /** Components that several pages share. */
+import { useRef } from "preact/hooks";
 import { html } from "./html.js";
 import { entityLink } from "./node.js";
-import { ago, count, millis, millisOf, rate } from "./text.js";
+import { ago, millis, millisOf, rate } from "./text.js";
 
 /** The number and colour that identify a node on every page. */
 export const Badge = ({ node }) => html`<span class="badge fill-${node.seat % 8}" aria-hidden="true">${node.seat + 1}</span>`;
@@ -9,12 +10,6 @@ export const Badge = ({ node }) => html`<span class="badge fill-${node.seat % 8}
 export const EntityLink = ({ name }) => html`<a class="id" href=${entityLink(name)}>${name}</a>`;
 
 export const Problem = ({ failure }) => failure && html`<p class="problem" role="alert">${failure.message}</p>`;
-
-export const FailingTasks = ({ tasks }) =>
-  tasks.map(
-    ({ node, task, seconds, reason }, n) =>
-      html`<p key=${n} class="unwell">The task <span class="id">${task}</span> of ${node.name} has been failing for ${count(seconds)} s: ${reason}</p>`,
-  );
 
 /** Describes the oldest event that waits for a consumer. */
 export function waitingOf({ absent, stopped, waitingSince, held }) {
@@ -62,6 +57,15 @@ export function Busiest({ caption, rows, first, empty }) {
       ],
     }))}
   />`;
+}
+
+/** The buttons stay while a page loads and are never disabled, because either would take the focus from them. */
+export function Paging({ cursor, next, onChange }) {
+  const isShown = useRef(false);
+  isShown.current ||= Boolean(cursor || next);
+  if (!isShown.current) return null;
+  const button = (label, to, isPossible) => html`<button type="button" class="quiet" aria-disabled=${!isPossible} onClick=${() => isPossible && onChange(to)}>${label}</button>`;
+  return html`<p class="choices">${button("First page", "", Boolean(cursor))}${button("Next page", next, Boolean(next))}</p>`;
 }
 
 /** Names and values. Entries without a value are left out. */

@@ -1,12 +1,13 @@
 /** The state of an entity at any revision, the changes since another one, and the events. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { html } from "./html.js";
 import { Problem, Table } from "./parts.js";
-import { afterPause, ask, entityPath, timelineLink } from "./node.js";
+import { entityPath, timelineLink, useAnswer } from "./node.js";
 import { count, moment, unreadable } from "./text.js";
 
 const SLIDING_PAUSE = 100;
 const PAGE = 50;
+const EVENTS_MAX = 1_000;
 
 /** A restore adds a multiple of a billion to later revisions. Returns the number of events up to a revision. */
 const eventsUpTo = (revision) => (revision < 1e14 ? revision : revision % 1e9);
@@ -21,7 +22,7 @@ export function Past({ name, head: revision, chosen, onChoose }) {
   const [against, setAgainst] = useState("");
   const before = Math.max(0, at - 1);
   const since = against === "" ? nth(before, revision) : Math.min(Number(against), revision);
-  const { state, failure } = useMoment(name, nth(at, revision), since);
+  const { data: state, failure } = useAnswer(`/state/${entityPath(name)}?at=${nth(at, revision)}&since=${since}`, { pauseMillis: SLIDING_PAUSE });
   const shown = head === revision ? at : (state?.revision ?? revision);
   const choose = (event) => onChoose(Number(event.target.value) >= head ? null : Number(event.target.value));
   return html`
@@ -30,7 +31,7 @@ export function Past({ name, head: revision, chosen, onChoose }) {
       <input type="range" min="0" max=${head} value=${at} onInput=${choose} aria-label="Revision" aria-valuetext="revision ${shown} of ${revision}" />
       <output>revision ${count(shown)} of ${count(revision)}${chosen === null ? ", now" : ""}</output>
       <label>compare with <input type="number" min="0" max=${revision} value=${against} placeholder=${head === revision ? before : state?.sinceRevision} onInput=${(event) => setAgainst(event.target.value)} /></label>
-      <button type="button" class="quiet" disabled=${chosen === null} onClick=${() => onChoose(null)}>Now</button>
+      <button type="button" class="quiet" aria-disabled=${chosen === null} onClick=${() => onChoose(null)}>Now</button>
     </div>
     <${Problem} failure=${failure} />
     ${state &&
@@ -45,22 +46,6 @@ export function Past({ name, head: revision, chosen, onChoose }) {
   `;
 }
 
-/** Returns the state at a revision and the changes since another one. Keeps the last result while the next one loads. */
-function useMoment(name, at, since) {
-  const [known, setKnown] = useState({ state: null, failure: null });
-  useEffect(
-    () =>
-      afterPause(SLIDING_PAUSE, (signal) =>
-        ask(`/state/${entityPath(name)}?at=${at}&since=${since}`, signal).then(
-          (state) => setKnown({ state, failure: null }),
-          (failure) => signal.aborted || setKnown({ state: null, failure }),
-        ),
-      ),
-    [name, at, since],
-  );
-  return known;
-}
-
 function Changes({ state }) {
   return html`<${Table}
     caption="Changed since revision ${state.sinceRevision}"
@@ -73,24 +58,15 @@ function Changes({ state }) {
 /** The events, newest first. A click on an event shows the state after it. */
 export function EventList({ name, head, chosen, onChoose }) {
   const [shown, setShown] = useState(PAGE);
-  const [known, setKnown] = useState({ events: [], failure: null });
   const from = Math.max(1, eventsUpTo(head) - shown + 1);
-  useEffect(() => {
-    const controller = new AbortController();
-    if (head > 0)
-      ask(`/history/${entityPath(name)}?from=${nth(from, head)}&max=${shown}`, controller.signal).then(
-        ({ events }) => setKnown({ events: events.reverse(), failure: null }),
-        (failure) => controller.signal.aborted || setKnown((before) => ({ ...before, failure })),
-      );
-    return () => controller.abort();
-  }, [name, head, shown]);
+  const { data, failure } = useAnswer(`/history/${entityPath(name)}?from=${nth(from, head)}&max=${shown}`, { version: head });
   return html`
-    <${Problem} failure=${known.failure} />
+    <${Problem} failure=${failure} />
     <${Table}
       caption="Events"
       heads=${["revision", "time", "command", ["for", "rare"], "event", "causes, effects"]}
       empty="The entity has no events yet."
-      rows=${known.events.map((event) => ({
+      rows=${(data?.events ?? []).toReversed().map((event) => ({
         key: event.revision,
         class: eventsUpTo(event.revision) === chosen ? "chosen" : "",
         cells: [
@@ -103,6 +79,8 @@ export function EventList({ name, head, chosen, onChoose }) {
         ],
       }))}
     />
-    ${from > 1 && html`<button type="button" onClick=${() => setShown(Math.min(1000, shown * 2))} disabled=${shown >= 1000}>Older</button>`}
+    ${(from > 1 || shown > PAGE) &&
+    html`<button type="button" onClick=${() => setShown(Math.min(EVENTS_MAX, shown * 2))} aria-disabled=${from === 1 || shown === EVENTS_MAX}>Older</button>`}
+    ${from > 1 && shown === EVENTS_MAX && html`<p class="help">This page shows the last ${count(EVENTS_MAX)} events. <code>parvi history</code> lists all.</p>`}
   `;
 }

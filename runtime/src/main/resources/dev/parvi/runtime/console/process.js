@@ -1,26 +1,27 @@
 /** What a process was asked, what it has done and when, and how it has ended. */
-import { useState } from "preact/hooks";
+import { Actions } from "./actions.js";
+import { CommandForm } from "./commandform.js";
 import { html } from "./html.js";
-import { entityPath, send, usePolled } from "./node.js";
+import { entityPath, send, useAnswer } from "./node.js";
 import { Problem, Table } from "./parts.js";
-import { lasting, moment } from "./text.js";
+import { lasting, localized, moment } from "./text.js";
 
-const POLL_INTERVAL = 3_000;
-
-export function Process({ name, settings }) {
-  const { data, failure } = usePolled(`/process/${entityPath(name)}`, POLL_INTERVAL);
+/** Each request is a query of the process, and would count as its load. So the page asks again only when the version changes. */
+export function Process({ name, version, settings }) {
+  const { data, failure } = useAnswer(`/process/${entityPath(name)}`, { version });
+  const [type, ...id] = name.split("/");
   if (!data) return html`<${Problem} failure=${failure} />`;
   return html`
     <${Problem} failure=${failure} />
     <div class="slider">
-      <p class=${data.held ? "unwell" : ""}>It ${data.detail}.</p>
-      ${data.running && html`<${Cancellation} entity=${name} isAllowed=${settings.commands} />`}
+      <p class=${data.held ? "unwell" : ""}>It ${localized(data.detail)}.</p>
+      <${Actions} actions=${actionsOf(data)} isAllowed=${settings.commands} />
     </div>
     ${data.unsettled.length > 0 &&
     html`
       <h2>Unsettled effects</h2>
       <ul aria-label="Unsettled effects">
-        ${data.unsettled.map((effect, key) => html`<li key=${key}>${effect}</li>`)}
+        ${data.unsettled.map((effect, key) => html`<li key=${key}>${localized(effect)}</li>`)}
       </ul>
     `}
     <h2>Timeline</h2>
@@ -30,6 +31,9 @@ export function Process({ name, settings }) {
       <${Message} title="Status" text=${data.customStatus} />
       <${Message} title="Result" text=${data.result || data.rejection} />
     </div>
+    <section aria-label="Command">
+      <${CommandForm} type=${type} id=${id.join("/")} preferred=${data.awaitedSignals[0] ?? "Get"} settings=${settings} />
+    </section>
   `;
 }
 
@@ -70,31 +74,24 @@ function Timeline({ process: { lines, wait, running, endedAt } }) {
         )}
       </svg>
     `;
-    const what = html`${line.text}${line.failure && html`<br /><code class="unwell">${line.failure}</code>`}`;
+    const what = html`${localized(line.text)}${line.failure && html`<br /><code class="unwell">${line.failure}</code>`}`;
     return { key, cells: [moment(line.begunAt ?? line.time), what, line.begunAt ? lasting(end - begin) : "", bar] };
   };
   const heads = ["time", "what", ["took", "number"], [`0 to ${lasting(last - first)}`, "axis"]];
   return html`<${Table} caption="Timeline" heads=${heads} rows=${all.map(rowOf)} />`;
 }
 
-/** Cancels a process after a confirmation. */
-export function Cancellation({ entity, isAllowed }) {
-  const [isAsking, setAsking] = useState(false);
-  const [failure, setFailure] = useState(null);
-  const cancel = () =>
-    send(`/cancel/${entityPath(entity)}`, { method: "POST" }).then(() => setAsking(false), setFailure);
-  if (!isAsking) {
-    const ask = () => setAsking(true);
-    return html`<button type="button" class="quiet" disabled=${!isAllowed} onClick=${ask}>Cancel</button>`;
-  }
-  return html`
-    <div role="group" aria-label="Confirmation">
-      Stop this process, and run its compensations?
-      <${Problem} failure=${failure} />
-      <span class="choices">
-        <button type="button" onClick=${cancel}>Cancel the process</button>
-        <button type="button" class="quiet" onClick=${() => setAsking(false)}>Let it run</button>
-      </span>
-    </div>
-  `;
+const action = (route, entity, texts) => ({ ...texts, run: () => send(`/${route}/${entityPath(entity)}`, { method: "POST" }) });
+
+export const cancellationOf = (entity) =>
+  action("cancel", entity, { label: "Cancel", question: "Stop this process, and run its compensations?", yes: "Cancel the process", no: "Let it run" });
+
+function actionsOf({ entity, running, held, unsettled }) {
+  const abandonment = "Give up the call, wait or compensation at which it stands, and run the remaining compensations? What is left out may have taken effect.";
+  return [
+    held && action("retry", entity, { label: "Retry", question: "Try again now?", no: "Not now" }),
+    running && cancellationOf(entity),
+    running && action("abandon", entity, { label: "Abandon", question: abandonment, no: "Let it run" }),
+    unsettled.length > 0 && action("settle", entity, { label: "Mark as settled", question: "Have you dealt with each of the unsettled effects?", no: "Not yet" }),
+  ].filter(Boolean);
 }

@@ -1,17 +1,18 @@
 /** The processes of one type and status, the oldest first. */
-import { useState } from "preact/hooks";
+import { Actions } from "./actions.js";
 import { html } from "./html.js";
 import { Limits } from "./limits.js";
-import { usePolled } from "./node.js";
-import { EntityLink, Problem, Table } from "./parts.js";
-import { Cancellation } from "./process.js";
-import { ago } from "./text.js";
+import { useAnswer, usePolled } from "./node.js";
+import { EntityLink, Paging, Problem, Table } from "./parts.js";
+import { usePlace } from "./place.js";
+import { cancellationOf } from "./process.js";
+import { ago, localized } from "./text.js";
 
 const POLL_INTERVAL = 5_000;
 const STATUSES = ["running", "completed", "rejected", "cancelled", "unsettled"];
 
 export function ProcessesPage({ settings }) {
-  const { data, failure } = usePolled("/processes", 0);
+  const { data, failure } = useAnswer("/processes");
   return html`
     <h1>Processes</h1>
     <${Problem} failure=${failure} />
@@ -22,7 +23,10 @@ export function ProcessesPage({ settings }) {
 }
 
 function Processes({ types, isAllowed }) {
-  const [shown, setShown] = useState({ type: types[0], status: STATUSES[0], cursor: "" });
+  const [place, go] = usePlace();
+  const among = (values, value) => (values.includes(value) ? value : values[0]);
+  const shown = { type: among(types, place.type), status: among(STATUSES, place.status), cursor: place.cursor ?? "" };
+  const setShown = (next) => go(next, { isStep: true });
   const path = `/processes/${shown.type}?status=${shown.status}&cursor=${encodeURIComponent(shown.cursor)}`;
   const { data, failure } = usePolled(path, POLL_INTERVAL);
   const choice = (label, key, values) => html`
@@ -38,8 +42,8 @@ function Processes({ types, isAllowed }) {
     cells: [
       html`<${EntityLink} name=${entity} />`,
       startedAt ? ago(startedAt) : "",
-      html`<span class=${held ? "unwell" : ""}>${detail}</span> ${customStatus && html`<code>${customStatus}</code>`}`,
-      running ? html`<${Cancellation} entity=${entity} isAllowed=${isAllowed} />` : "",
+      html`<span class=${held ? "unwell" : ""}>${localized(detail)}</span> ${customStatus && html`<code>${customStatus}</code>`}`,
+      running ? html`<${Actions} actions=${[cancellationOf(entity)]} isAllowed=${isAllowed} />` : "",
     ],
   });
   const heads = ["process", "started", "state", ["cancel", "rare"]];
@@ -47,7 +51,6 @@ function Processes({ types, isAllowed }) {
     <p>${choice("Type", "type", types)}${" "}${choice("Status", "status", STATUSES)}</p>
     <${Problem} failure=${failure} />
     ${data && html`<${Table} caption="Processes" heads=${heads} empty="None." rows=${data.processes.map(rowOf)} />`}
-    ${data?.next &&
-    html`<button type="button" onClick=${() => setShown({ ...shown, cursor: data.next })}>Later ones</button>`}
+    <${Paging} cursor=${shown.cursor} next=${data?.next} onChange=${(cursor) => setShown({ ...shown, cursor })} />
   `;
 }

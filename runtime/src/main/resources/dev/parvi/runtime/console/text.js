@@ -39,6 +39,9 @@ export function moment(iso) {
   return time.toDateString() === new Date().toDateString() ? fine : `${day(time)} ${fine}`;
 }
 
+/** Replaces the times in a sentence of the node, which are in UTC, with local ones. */
+export const localized = (text) => text.replaceAll(/(?<=[ (])\d{4}-\d\d-\d\dT[\d:.]+Z/g, moment);
+
 /** "12:03:04". */
 export const clock = (time) => new Date(time).toTimeString().slice(0, 8);
 

@@ -17,9 +17,10 @@ const WHAT = {
   STEP_DONE: ({ name }) => `step ${name}: done`,
   STEP_FAILED: ({ name, detail }) => `step ${name}: failed with ${detail}`,
   STEP_OPEN: ({ name }) => `step ${name}: no result yet`,
+  SKIPPED: ({ detail }) => `skipped by an operator, after: ${detail}`,
   HELD: ({ detail }) => `the consumer has failed: ${detail}`,
 };
-const FAILURES = ["REJECTED", "STEP_FAILED", "HELD"];
+const FAILURES = ["REJECTED", "STEP_FAILED", "SKIPPED", "HELD"];
 
 export function TimelinePage({ path: [revision, ...parts] }) {
   const name = parts.join("/");
