@@ -228,10 +228,10 @@ tests:
   - name: ParviConsumerBehind
     interval: 1m
     input_series:
-      - series: 'parvi_condition{name="consumer-behind",severity="warning",subject="s",instance="a"}'
-        values: '1x40'
-      - series: 'parvi_condition{name="consumer-behind",severity="warning",subject="s",instance="b"}'
-        values: '1x40'
+      - series: 'parvi_condition{name="consumer-behind",severity="notice",subject="s",instance="a"}'
+        values: '1 1 0 0 1 1 0 0'
+      - series: 'parvi_condition{name="stuck-consumer",severity="warning",subject="s",instance="a"}'
+        values: '0 0 1 1 0 0 1 1'
       - series: 'parvi_condition{name="event-skipped",severity="notice",subject="s",instance="a"}'
         values: '1x40'
     alert_rule_test:
@@ -239,7 +239,6 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels:
-              name: consumer-behind
               subject: s
               severity: warning
             exp_annotations:

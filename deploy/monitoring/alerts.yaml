@@ -104,16 +104,16 @@ groups:
           description: 'parvi check has the cause and the remedy.'
           runbook: 'docs/conditions.md#{{ $labels.name }}'
       - alert: ParviConsumerBehind
-        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"consumer-behind|stuck-consumer"}) > 0'
+        expr: 'max by (job, namespace, service, subject) (parvi_condition{name=~"consumer-behind|stuck-consumer"}) > 0'
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: 'The consumer {{ $labels.subject }} is behind'
           description: 'parvi check has the cause and the remedy.'
-          runbook: 'docs/conditions.md#{{ $labels.name }}'
+          runbook: 'docs/conditions.md#consumer-behind'
       - alert: ParviConsumerFails
-        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"consumer-failed|held-processes|failing-alarms"}) > 0'
+        expr: 'max by (job, namespace, service, name, subject) (parvi_condition{name=~"consumer-failed|held-processes|held-purges|failing-alarms"}) > 0'
         for: 10m
         labels:
           severity: warning
@@ -310,7 +310,7 @@ groups:
           description: 'parvi check --risks says what could be lost, and what to change.'
           runbook: docs/runbook.md#parvirisk
       - alert: ParviCondition
-        expr: 'max by (job, namespace, service, name, severity, subject) (parvi_condition{severity=~"critical|warning",name!~"silent-node|stalled-store|store-silent|quarantined-history|quarantined-code|consumer-failed|held-processes|failing-alarms|consumer-behind|stuck-consumer|failing-steps|unsettled-effects|full-limit|stopped-consumer|waiting-alarms|failing-task|unready-node|failing-writes"}) > 0'
+        expr: 'max by (job, namespace, service, name, severity, subject) (parvi_condition{severity=~"critical|warning",name!~"silent-node|stalled-store|store-silent|quarantined-history|quarantined-code|consumer-failed|held-processes|held-purges|failing-alarms|consumer-behind|stuck-consumer|failing-steps|unsettled-effects|full-limit|stopped-consumer|waiting-alarms|failing-task|unready-node|failing-writes"}) > 0'
         for: 10m
         annotations:
           summary: 'The cluster has the problem {{ $labels.name }}'

@@ -46,7 +46,7 @@ class AlertRulesTest {
                 .filteredOn(rule -> rule.contains("expr:"))
                 .allSatisfy(rule -> {
                     var alert = rule.lines().findFirst().orElseThrow();
-                    if (rule.contains("runbook: 'docs/conditions.md#{{ $labels.name }}'")) {
+                    if (rule.contains("runbook: 'docs/conditions.md#")) {
                         assertThat(rule).contains("parvi_condition{");
                         var names = SELECTED.matcher(rule)
                                 .results()

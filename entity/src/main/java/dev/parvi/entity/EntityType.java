@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.TypeRegistry;
@@ -97,7 +98,7 @@ public final class EntityType<S extends Message, E extends Message> {
                             ProcessProgress.getDefaultInstance()),
                     new Method(
                             -17, ".Attempt", "", false, ProcessReport.getDefaultInstance(), Empty.getDefaultInstance()),
-                    new Method(-18, ".Settle", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(-19, ".Settle", "", false, Int32Value.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(-15, ".Retry", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(
                             -16, ".Abandon", "", false, StringValue.getDefaultInstance(), Empty.getDefaultInstance()))

@@ -2,6 +2,7 @@ package dev.parvi.process;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.CommandContext;
@@ -105,7 +106,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
             case ".Advance" -> journal.advance((ProcessTurn) request);
             case ".Attempt" -> TaskReports.decide(waits, (ProcessReport) request);
             case ".Retry" -> journal.retry();
-            case ".Settle" -> Unsettled.settle(state, context.time());
+            case ".Settle" -> Unsettled.settle(state, ((Int32Value) request).getValue(), context.time());
             case ".Abandon" -> journal.abandon(((StringValue) request).getValue());
             case ".Wake" -> waits.wake((ProcessTurn) request, state.getParentsCount() > 0);
             case ".Resume" -> waits.wake((ProcessTurn) request, false);

@@ -125,6 +125,9 @@ final class ConditionsIT {
     void an_unsettled_effect_is_a_problem_until_an_operator_marks_it_and_its_step_stays_in_view() throws IOException {
         run("u", "lost");
         requireOnEachNode("unsettled-effects", "wire", "wire/u");
+        assertThat(TestNode.send("POST", cluster.node("B").managementUrl() + "/settle/wire/u?count=2", "")
+                        .body())
+                .contains("now has 1 unsettled effects");
 
         assertThat(parvi(0, new ProcessesCommand(), "wire/u", "--settle"))
                 .contains("marked as settled: the step \"charge\" with the key");

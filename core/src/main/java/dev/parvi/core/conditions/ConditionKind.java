@@ -84,6 +84,10 @@ public enum ConditionKind {
             WARNING,
             "the oldest event that waits for a consumer has been the same for two minutes",
             "Look for a failing task or the risk held-feed, and for the name of the consumer in the logs. Restarting a node is safe."),
+    HELD_PURGES(
+            WARNING,
+            "the [purge](deletion.md#the-purge) of deleted entities waits for longer than usual, so their data is still stored",
+            "Let the consumer or backup that it names continue. parvi explain TYPE/ID says how to purge at once."),
     HELD_PROCESSES(
             WARNING,
             "processes are [held](process-reference.md#held-processes)",

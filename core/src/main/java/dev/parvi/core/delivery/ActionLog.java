@@ -5,7 +5,6 @@ import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.time.Moment;
-import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
@@ -107,20 +106,24 @@ public final class ActionLog {
         return fence.build();
     }
 
-    /** Records that an operator skips an event. The entry has no action, and is removed with the event like every other. */
-    public static CompletableFuture<Void> recordSkip(
-            Logs logs, String consumer, Logs.Entry event, String failure, long millis) {
-        var log = DataKind.STEPS.logOf(consumer, event.log());
+    /**
+     * Returns the entry that records that an operator skips an event. It is removed with the event like every other. It has no action, so it must
+     * not make a log without actions look like one that has some.
+     *
+     * @param last the last entry of the log, if there is one
+     */
+    public static EventRecord skipOf(Logs.Entry event, String failure, long millis, Optional<Logs.Entry> last) {
         var skip = entry(
                 PlannedSteps.newBuilder().setSkippedAfter(failure).build(),
                 Long.toString(event.shownRevision()),
-                millis);
-        return Futures.repeat(() -> logs.head(log)
-                .thenCompose(head -> logs.append(log, head, List.of(skip)))
-                .thenApply(isStored -> !isStored));
+                millis)
+                .toBuilder();
+        if (last.map(ActionLog::followsOnlyFences).orElse(true))
+            skip.getOutcomeBuilder().setRevision(last.map(Logs.Entry::revision).orElse(0L) + 1);
+        return skip.build();
     }
 
-    /** Returns whether the log has had only fences up to this entry. */
+    /** Returns whether the log has had only fences and skips up to this entry. */
     public static boolean followsOnlyFences(Logs.Entry entry) {
         return entry.event().getOutcome().getRevision() == entry.revision();
     }
@@ -155,7 +158,10 @@ public final class ActionLog {
                 .thenCompose(stored -> (stored == 0
                                 ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
                                 : find(stored))
-                        .thenApply(found -> () -> onRead(stored, found)));
+                        .thenCompose(found -> (context.startsFromState()
+                                        ? hasOtherActions(host.store(), log, stored, found)
+                                        : CompletableFuture.completedFuture(false))
+                                .thenApply(hasOthers -> () -> onRead(stored, found, hasOthers))));
     }
 
     /** A replaced worker may still deliver an event that was removed with its actions. Events are removed first, so they are read last. */
@@ -181,15 +187,23 @@ public final class ActionLog {
         return host.store().read(name, place, place, 1);
     }
 
-    private void onRead(long stored, List<Logs.Entry> found) {
-        head = stored;
-        var fences = found.stream()
+    /** Returns whether a log has had actions besides the entries of one event. */
+    static CompletableFuture<Boolean> hasOtherActions(Logs logs, String log, long head, List<Logs.Entry> own) {
+        var fences = own.stream()
                 .filter(ActionLog::followsOnlyFences)
                 .mapToLong(Logs.Entry::revision)
                 .max()
                 .orElse(0);
-        hasOtherEntries = stored - fences
-                > found.stream().filter(entry -> entry.revision() > fences).count();
+        var before =
+                head - own.stream().filter(entry -> entry.revision() > fences).count();
+        if (before <= fences) return CompletableFuture.completedFuture(false);
+        return logs.read(log, before, before, 1)
+                .thenApply(read -> read.stream().noneMatch(ActionLog::followsOnlyFences));
+    }
+
+    private void onRead(long stored, List<Logs.Entry> found, boolean hasOthers) {
+        head = stored;
+        hasOtherEntries = hasOthers;
         results.clear();
         for (var entry : found) {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());

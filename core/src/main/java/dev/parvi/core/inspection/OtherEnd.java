@@ -2,6 +2,7 @@ package dev.parvi.core.inspection;
 
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ProcessEnded;
@@ -22,10 +23,18 @@ public record OtherEnd(String entity, ProcessInfo.Status before, ProcessInfo.Sta
         return Optional.of(command.events().get(command.events().size() - 1))
                 .filter(last -> last.event().getForgotten() != last.revision())
                 .flatMap(OtherEnd::endIn)
-                .flatMap(before -> LostSteps.at(current, entity, StoreRetries.get(() -> current.head(entity)))
+                .flatMap(before -> lastBeforeMarks(current, entity)
                         .flatMap(OtherEnd::endIn)
                         .filter(now -> !isSame(before, now))
                         .map(now -> new OtherEnd(entity, before.getStatus(), now.getStatus())));
+    }
+
+    /** An operator can mark effects as settled after the end of their process. */
+    private static Optional<Logs.Entry> lastBeforeMarks(EventStore store, String entity) {
+        var last = LostSteps.at(store, entity, StoreRetries.get(() -> store.head(entity)));
+        while (last.isPresent() && StoredCalls.eventIn(last.get()).getReported().hasSettledAt())
+            last = LostSteps.at(store, entity, last.get().revision() - 1);
+        return last;
     }
 
     private static Optional<ProcessEnded> endIn(Logs.Entry entry) {

@@ -48,7 +48,7 @@ public final class Purger implements WorkerLoop {
     private static final Duration STORED_EVERY = Duration.ofMinutes(1);
 
     /** A purge usually waits for a few attempts. */
-    private static final int ATTEMPTS_USUAL = 3;
+    public static final int ATTEMPTS_USUAL = 3;
 
     private final String type;
     private final int quarter;

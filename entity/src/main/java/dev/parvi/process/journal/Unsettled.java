@@ -2,6 +2,7 @@ package dev.parvi.process.journal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEndedOrBuilder;
 import dev.parvi.protobuf.ProcessEvent;
@@ -93,9 +94,17 @@ public final class Unsettled {
         return state.getUnsettledTotal() - state.getSettledTotal();
     }
 
-    /** Returns the event that marks all effects so far as settled, or none if there is no effect. */
-    public static List<ProcessEvent> settle(ProcessState state, Instant now) {
+    /** Returns the event that marks all effects so far as settled, or none if there is no effect.
+     *
+     * @param seen the number of effects that the operator has seen, or 0 for any
+     */
+    public static List<ProcessEvent> settle(ProcessState state, int seen, Instant now) {
         if (count(state) == 0) return List.of();
+        if (seen != 0 && seen != count(state))
+            throw Rejection.of(
+                    Rejection.Code.FAILED_PRECONDITION,
+                    "the process now has " + count(state) + " unsettled effects, and not " + seen
+                            + "; look at them again");
         var report =
                 ProcessReported.newBuilder().setProgress(state.getProgress()).setSettledAt(Calls.timestamp(now));
         return List.of(ProcessEvent.newBuilder().setReported(report).build());

@@ -15,10 +15,8 @@ import dev.parvi.runtime.consumers.WorkConditions;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.management.ConditionSource;
 import dev.parvi.runtime.management.NodeComponents;
-import dev.parvi.runtime.management.RecentResult;
 import dev.parvi.runtime.risks.RiskWatch;
 import dev.parvi.sharding.explain.Explainer;
-import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,8 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -45,17 +41,14 @@ public final class ConditionWatch implements ConditionSource {
     /** The cases of one node must fit into a message between nodes. */
     private static final int SENT_MAX = 100;
 
-    private static final Executor THREADS =
-            work -> Daemons.of("parvi-conditions", work).start();
-
     private final NodeComponents node;
     private final Cluster cluster;
     private final String address;
     private final RiskWatch risks;
     private final ConsumerLag lag;
     private final LocalConditions local;
-    private final RecentResult<Void> storeRead;
-    private final RecentResult<Void> nodesAsked;
+    private final SharedRun storeRead;
+    private final SharedRun nodesAsked;
     private final ConditionMetrics metrics = new ConditionMetrics();
 
     private volatile List<Condition> ofStore = List.of();
@@ -86,14 +79,12 @@ public final class ConditionWatch implements ConditionSource {
         this.risks = risks;
         this.lag = lag;
         this.local = new LocalConditions(node, readiness, address);
-        this.storeRead = new RecentResult<>(() -> CompletableFuture.runAsync(
-                () -> {
-                    ofStore = work.ofStore();
-                    ofSteps = work.ofFailingSteps();
-                },
-                THREADS));
+        this.storeRead = new SharedRun(() -> {
+            ofSteps = work.ofFailingSteps();
+            ofStore = work.ofStore();
+        });
         this.nodesAsked =
-                new RecentResult<>(() -> risks.explainer().conditions().thenAcceptAsync(this::onAnswers, THREADS));
+                new SharedRun(() -> onAnswers(risks.explainer().conditions().join()));
     }
 
     /** Keeps the list and its metric current until the result is closed. */
@@ -110,10 +101,9 @@ public final class ConditionWatch implements ConditionSource {
     /** If the store does not answer, its earlier conditions stay, because they may still hold. */
     @Override
     public void update() {
-        var asked = nodesAsked.current();
+        var asked = nodesAsked.next();
         storeFailure = storeRead
-                .current()
-                .copy()
+                .next()
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((_, failure) -> failure == null ? "" : describe(Failures.cause(failure)))
                 .join();

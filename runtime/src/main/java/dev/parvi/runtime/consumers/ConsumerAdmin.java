@@ -3,6 +3,7 @@ package dev.parvi.runtime.consumers;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.delivery.ActionLog;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -15,6 +16,7 @@ import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.StoredConsumers;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
@@ -59,6 +61,7 @@ public final class ConsumerAdmin {
     private static final int PAGES_MAX = 20;
 
     private static final int SCHEDULED_MAX = 20;
+    private static final int SKIP_ATTEMPTS_MAX = 5;
 
     private final List<EventConsumer<?>> consumers;
     private final List<String> purged;
@@ -83,6 +86,10 @@ public final class ConsumerAdmin {
         this.store = new StoreAdapter(store);
         this.positions = new Positions(this.store);
         this.revisions = new ShownRevisions(store);
+    }
+
+    List<String> purgedTypes() {
+        return purged;
     }
 
     /** See {@link EventStore#changeMark}. */
@@ -364,26 +371,35 @@ public final class ConsumerAdmin {
 
     /** Leaves out the held event of an entity, and records that for its timeline. Returns whether the consumer holds it. */
     public boolean skip(String consumer, String entity, long revision) {
+        // The worker records later events as soon as it sees the resolution, and the records must be in the order of
+        // their events.
+        for (var attempt = 1; !recordSkip(consumer, entity, revision); attempt++)
+            if (attempt == SKIP_ATTEMPTS_MAX) throw new NotServing("a delivery of this event is under way; try again");
+        return resolve(consumer, entity, revision, Positions.Resolution.SKIP);
+    }
+
+    /**
+     * Returns false if a delivery or a purge has changed the log meanwhile. The log is read first, so that its fence covers the other checks. No purge
+     * would find the record of an event that is removed or erased, so such an event gets none.
+     */
+    private boolean recordSkip(String consumer, String entity, long revision) {
+        var log = DataKind.STEPS.logOf(consumer, entity);
+        var last = store.last(log).join();
         var position = new PositionLog(
                         store, consumer, positions.workerOf(consumer, entity).join())
                 .read()
                 .join();
-        // The worker records later events as soon as it sees the resolution, and the records must be in the order of
-        // their events.
-        held(consumer, entity, position)
+        var held = held(consumer, entity, position)
                 .map(PendingEvents::getHeld)
-                .filter(held -> held.getRevision() == revision)
-                .ifPresent(held -> recordSkip(consumer, held));
-        return resolve(consumer, entity, revision, Positions.Resolution.SKIP);
-    }
-
-    /** No purge would find the record of an event that is removed or erased, so such an event gets none. */
-    private void recordSkip(String consumer, HeldView held) {
-        var place = new ShownRevision(held.getRevision()).place();
-        if (ErasedEvents.of(store, List.of(held.getEntity())).join().contains(held.getEntity(), place)) return;
-        for (var event : store.read(held.getEntity(), place, place, 1).join())
-            ActionLog.recordSkip(store, consumer, event, held.getFailure(), System.currentTimeMillis())
-                    .join();
+                .filter(each -> each.getRevision() == revision);
+        var place = new ShownRevision(revision).place();
+        var events = store.read(entity, place, place, 1).join();
+        if (held.isEmpty()
+                || events.isEmpty()
+                || ErasedEvents.of(store, List.of(entity)).join().contains(entity, place)) return true;
+        var skip = ActionLog.skipOf(events.getFirst(), held.get().getFailure(), System.currentTimeMillis(), last);
+        return store.append(log, last.map(Logs.Entry::revision).orElse(0L), List.of(skip))
+                .join();
     }
 
     /**

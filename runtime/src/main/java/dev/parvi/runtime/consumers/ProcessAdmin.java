@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
@@ -142,6 +143,7 @@ public final class ProcessAdmin {
                     .build()));
         }
         timeline.currentWait().ifPresent(view::setWait);
+        view.setUnsettledTotal(Unsettled.count(state));
         var awaited = state.getWait().getCall();
         if (awaited.getKind() == ProcessCall.Kind.SIGNAL)
             view.addAllAwaitedSignals(List.of(awaited.getName().split(Calls.OR, -1)));
@@ -248,9 +250,9 @@ public final class ProcessAdmin {
         resolve(type, id, Positions.Resolution.RETRY);
     }
 
-    /** Marks the unsettled effects of a process as settled. */
-    public void settle(String type, String id) {
-        require(ask(type, id, ".Settle"));
+    /** Marks the unsettled effects of a process as settled, if it has this many. With 0, their number does not matter. */
+    public void settle(String type, String id, int count) {
+        require(ask(type, id, ".Settle", Int32Value.of(count)));
     }
 
     /** Ends the wait, or the function or compensation that is held. */
@@ -324,9 +326,15 @@ public final class ProcessAdmin {
     }
 
     private CompletableFuture<CommandOutcome> ask(String type, String id, String rpc) {
-        var of = process(type).type();
-        var command =
-                Calls.own(of, id, rpc, Objects.requireNonNull(of.method(rpc)).request());
+        return ask(
+                type,
+                id,
+                rpc,
+                Objects.requireNonNull(process(type).type().method(rpc)).request());
+    }
+
+    private CompletableFuture<CommandOutcome> ask(String type, String id, String rpc, Message request) {
+        var command = Calls.own(process(type).type(), id, rpc, request);
         return client.ask(command.withKey("", true).withDeadline(Instant.now().plus(COMMAND_MAX)));
     }
 

@@ -4,6 +4,7 @@ import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.conditions.Conditions;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EventConsumer;
@@ -11,6 +12,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
@@ -18,8 +20,11 @@ import dev.parvi.protobuf.AlarmProgress;
 import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.ConsumerPosition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads from the store which consumers, alarms and processes do not advance. The number of reads does not depend on the number of entities. Blocks. Not thread-safe. */
 public final class WorkConditions {
@@ -34,6 +39,7 @@ public final class WorkConditions {
     private final ProcessAdmin processes;
     private final RecentFailures failures;
     private final Positions positions;
+    private final Map<String, List<Condition>> lastUnsettled = new HashMap<>();
 
     /** The change mark at which the store has had no condition. */
     private String healthyMark = "";
@@ -57,12 +63,29 @@ public final class WorkConditions {
         if (!mark.isEmpty() && mark.equals(healthyMark)) return List.of();
         var conditions = new ArrayList<Condition>();
         for (var consumer : all) conditions.addAll(of(consumer));
+        for (var type : consumers.purgedTypes()) conditions.addAll(purgesOf(type));
         for (var type : processes.types()) conditions.addAll(unsettledOf(type));
         healthyMark = conditions.isEmpty() ? mark : "";
         return conditions;
     }
 
+    /** A damaged position must not hide the conditions of the other consumers. */
     private List<Condition> of(EventConsumer<?> consumer) {
+        try {
+            return ofPositions(consumer);
+        } catch (RuntimeException failure) {
+            if (!(Failures.cause(failure) instanceof DamagedRecord damaged)) throw failure;
+            return List.of(ConditionKind.CONSUMER_FAILED
+                    .of(
+                            consumer.name(),
+                            "A record of the consumer " + consumer.name() + " is damaged: " + damaged.getMessage()
+                                    + ".")
+                    .setRemedy("Run parvi verify.")
+                    .build());
+        }
+    }
+
+    private List<Condition> ofPositions(EventConsumer<?> consumer) {
         var workers = positions.allOf(consumer.name()).join();
         var conditions = new ArrayList<>(heldOf(consumer, workers));
         stopOf(consumer, workers).ifPresent(conditions::add);
@@ -123,6 +146,20 @@ public final class WorkConditions {
         return Conditions.examplesOf(cases.toList(), held.size());
     }
 
+    private List<Condition> purgesOf(String type) {
+        var held = positions.allOf(Purger.nameOf(type)).join().stream()
+                .flatMap(each -> each.getHeldList().stream())
+                .filter(each -> each.getAttempts() > Purger.ATTEMPTS_USUAL)
+                .toList();
+        var cases = held.stream()
+                .limit(Conditions.EXAMPLES_MAX)
+                .map(each -> ConditionKind.HELD_PURGES
+                        .of(type, "The purge of " + each.getEntity() + " waits: " + each.getFailure() + ".")
+                        .addEntities(each.getEntity()));
+        return Conditions.examplesOf(cases.toList(), held.size());
+    }
+
+    /** While the index cannot be read, the effects that were found last may still be unsettled. */
     private List<Condition> unsettledOf(String type) {
         try {
             var found = processes.unsettled(type, UNSETTLED_MAX);
@@ -130,11 +167,14 @@ public final class WorkConditions {
                     .map(each -> ConditionKind.UNSETTLED_EFFECTS
                             .of(type, each + " has left an unsettled effect.")
                             .addEntities(each));
-            return Conditions.examplesOf(cases.toList(), found.size());
+            var conditions = Conditions.examplesOf(cases.toList(), found.size());
+            lastUnsettled.put(type, conditions);
+            return conditions;
         } catch (NotServing | OutcomeUnknown | Rejection unlisted) {
-            return List.of(ConditionKind.UNLISTED_PROCESSES
-                    .of(type, "The processes of " + type + " cannot be listed: " + unlisted.getMessage() + ".")
-                    .build());
+            var notice = ConditionKind.UNLISTED_PROCESSES.of(
+                    type, "The processes of " + type + " cannot be listed: " + unlisted.getMessage() + ".");
+            return Stream.concat(lastUnsettled.getOrDefault(type, List.of()).stream(), Stream.of(notice.build()))
+                    .toList();
         }
     }
 

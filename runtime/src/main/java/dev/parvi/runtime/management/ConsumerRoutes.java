@@ -23,7 +23,10 @@ public final class ConsumerRoutes {
         server.onSlow("GET", "/consumers", request -> ExplainRoutes.json(consumers.view()))
                 .onSlow("GET", "/consumers/**", this::view)
                 .onSlow("POST", "/consumers/retry/**", request -> resolve(request, 0, Resolution.RETRY))
-                .onSlow("POST", "/consumers/skip/**", request -> resolveRevision(request, Resolution.SKIP))
+                .onSlow(
+                        "POST",
+                        "/consumers/skip/**",
+                        request -> HistoryRoutes.reading(() -> resolveRevision(request, Resolution.SKIP)))
                 .onSlow("POST", "/consumers/force/**", request -> resolveRevision(request, Resolution.FORCE))
                 .onSlow("POST", "/consumers/reset/*", this::reset);
     }

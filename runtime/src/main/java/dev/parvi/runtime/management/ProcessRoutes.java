@@ -44,10 +44,7 @@ public final class ProcessRoutes {
                         "POST",
                         "/abandon/**",
                         request -> ofType(request.entityType(), () -> act(request, processes::abandon)))
-                .onSlow(
-                        "POST",
-                        "/settle/**",
-                        request -> ofType(request.entityType(), () -> act(request, processes::settle)))
+                .onSlow("POST", "/settle/**", request -> ofType(request.entityType(), () -> settle(request)))
                 .onSlow(
                         "POST",
                         "/retry/**",
@@ -86,6 +83,11 @@ public final class ProcessRoutes {
                 throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process is not held");
             processes.allowRetry(new EntityName(type, id).text());
         });
+    }
+
+    private Answer settle(Request request) {
+        var count = (int) request.number("count", 0, Integer.MAX_VALUE);
+        return act(request, (type, id) -> processes.settle(type, id, count));
     }
 
     private static Answer act(Request request, BiConsumer<String, String> action) {

@@ -81,17 +81,18 @@ function Timeline({ process: { lines, wait, running, endedAt } }) {
   return html`<${Table} caption="Timeline" heads=${heads} rows=${all.map(rowOf)} />`;
 }
 
-const action = (route, entity, texts) => ({ ...texts, run: () => send(`/${route}/${entityPath(entity)}`, { method: "POST" }) });
+const action = (route, entity, texts, query = "") => ({ ...texts, run: () => send(`/${route}/${entityPath(entity)}${query}`, { method: "POST" }) });
 
 export const cancellationOf = (entity) =>
   action("cancel", entity, { label: "Cancel", question: "Stop this process, and run its compensations?", yes: "Cancel the process", no: "Let it run" });
 
-function actionsOf({ entity, running, held, unsettled }) {
+function actionsOf({ entity, running, held, unsettledTotal }) {
   const abandonment = "Give up the call, wait or compensation at which it stands, and run the remaining compensations? What is left out may have taken effect.";
   return [
     held && action("retry", entity, { label: "Retry", question: "Try again now?", no: "Not now" }),
     running && cancellationOf(entity),
     running && action("abandon", entity, { label: "Abandon", question: abandonment, no: "Let it run" }),
-    unsettled.length > 0 && action("settle", entity, { label: "Mark as settled", question: "Have you dealt with each of the unsettled effects?", no: "Not yet" }),
+    unsettledTotal > 0 &&
+      action("settle", entity, { label: "Mark as settled", question: "Have you dealt with each of the unsettled effects?", no: "Not yet" }, `?count=${unsettledTotal}`),
   ].filter(Boolean);
 }

@@ -5,6 +5,8 @@ import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.client.ParviClient;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.samples.bank.AccountClient;
@@ -39,16 +41,28 @@ final class RestoredWiresIT {
 
     /** The process {@code p} waits for {@code pc}, which waits for {@code pcc}, which sleeps. {@code poor} withdraws. Any other reads an account and charges. */
     private static final class Release extends WireProcess {
+        private static void leaveUnsettledEffect(ProcessContext process) {
+            try {
+                process.step("fee", "", Retry.times(1), _ -> {
+                    throw new IOException("no answer");
+                });
+            } catch (StepFailed _) {
+                // The function neither keeps nor undoes the step.
+            }
+        }
+
         @Override
         protected WireResult run(WireRequest request, ProcessContext process) {
             switch (process.id()) {
                 case "p", "pc" -> WireClient.blocking(process).run(process.id() + "c", request);
                 case "pcc" -> process.sleep(Duration.ofSeconds(request.getAmount()));
-                case "poor" ->
+                case "poor" -> {
                     AccountClient.blocking(process)
                             .withdraw(
                                     "a",
                                     WithdrawRequest.newBuilder().setAmount(1).build());
+                    leaveUnsettledEffect(process);
+                }
                 default -> {
                     AccountClient.blocking(process).get("a", GetRequest.getDefaultInstance());
                     process.sleep(Duration.ofMillis(1));
@@ -102,6 +116,12 @@ final class RestoredWiresIT {
             TestNode.send("POST", restored.url() + "/account/a/deposit", "{\"amount\": 1}");
             run(restored, "poor", "k2");
             await(restored, "poor", ProcessInfo::hasEndedAt);
+            assertThat(TestNode.send("POST", restored.node("A").managementUrl() + "/settle/wire/poor", "")
+                            .statusCode())
+                    .isEqualTo(200);
+            assertThat(TestNode.send("GET", restored.node("A").managementUrl() + "/process/wire/poor", "")
+                            .body())
+                    .contains("marked as settled");
         }
         assertThat(stores.lost())
                 .contains("differs: wire/poor was REJECTED, and is now COMPLETED", "have now ended differently: 1.");
