@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Assumptions;
+import org.postgresql.util.PSQLState;
 
 /** Provides stores on a real server. */
 final class Stores {
@@ -66,15 +67,24 @@ final class Stores {
     static synchronized Config emptied(PostgresServer server, String schema, String... changes) {
         try {
             if (MIGRATED.add(schema)) EventStore.migrate(config(server, schema));
-            else
-                server.execute("TRUNCATE %1$s.entity, %1$s.event, %1$s.snapshot, %1$s.timer, %1$s.list_entry"
-                        .formatted(schema));
+            else truncate(server, schema);
         } catch (SQLException failure) {
             throw new AssertionError(failure);
         }
         var all = new ArrayList<>(List.of("auto-migrate = off"));
         all.addAll(Arrays.asList(changes));
         return config(server, schema, all.toArray(String[]::new));
+    }
+
+    /** The server can still run a query of the store that the last test has closed, and that query locks the tables in another order. */
+    private static void truncate(PostgresServer server, String schema) throws SQLException {
+        try {
+            server.execute(
+                    "TRUNCATE %1$s.entity, %1$s.event, %1$s.snapshot, %1$s.timer, %1$s.list_entry".formatted(schema));
+        } catch (SQLException failure) {
+            if (!PSQLState.DEADLOCK_DETECTED.getState().equals(failure.getSQLState())) throw failure;
+            truncate(server, schema);
+        }
     }
 
     static EventStore openFresh(PostgresServer server, String... changes) {
