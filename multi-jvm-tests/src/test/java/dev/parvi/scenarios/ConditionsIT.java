@@ -3,14 +3,28 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.entity.CommandContext;
+import dev.parvi.entity.Effect;
+import dev.parvi.entity.ReadEffect;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.Times;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.Condition;
 import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
+import dev.parvi.samples.reminders.CancelRequest;
+import dev.parvi.samples.reminders.Cancelled;
+import dev.parvi.samples.reminders.GetRequest;
+import dev.parvi.samples.reminders.Planned;
+import dev.parvi.samples.reminders.Rang;
+import dev.parvi.samples.reminders.ReminderEntity;
+import dev.parvi.samples.reminders.ReminderState;
+import dev.parvi.samples.reminders.RingRequest;
+import dev.parvi.samples.reminders.Rings;
+import dev.parvi.samples.reminders.SetRequest;
 import dev.parvi.samples.wires.WireProcess;
 import dev.parvi.samples.wires.WireRequest;
 import dev.parvi.samples.wires.WireResult;
@@ -72,9 +86,48 @@ final class ConditionsIT {
         }
     }
 
+    /** Is due at once, and cannot ring until it is repaired. */
+    private static final class FaultyReminder extends ReminderEntity {
+        @Override
+        protected Effect<Rings> set(ReminderState state, SetRequest command, CommandContext context) {
+            return persist(planned("", Times.timestamp(context.time()))).thenReply(ReminderState::getRings);
+        }
+
+        @Override
+        protected Effect<Rings> ring(ReminderState state, RingRequest command, CommandContext context) {
+            if (!REPAIRED.contains(context.entityId())) throw new IllegalStateException("a bug");
+            return reply(state.getRings());
+        }
+
+        @Override
+        protected Effect<Rings> cancel(ReminderState state, CancelRequest command, CommandContext context) {
+            return reply(state.getRings());
+        }
+
+        @Override
+        protected ReadEffect<Rings> get(ReminderState state, GetRequest query, CommandContext context) {
+            return reply(state.getRings());
+        }
+
+        @Override
+        protected ReminderState planned(ReminderState state, Planned event) {
+            return state;
+        }
+
+        @Override
+        protected ReminderState cancelled(ReminderState state, Cancelled event) {
+            return state;
+        }
+
+        @Override
+        protected ReminderState rang(ReminderState state, Rang event) {
+            return state;
+        }
+    }
+
     @BeforeAll
     static void start() {
-        cluster = TestCluster.startInOneJvm(data, 2, List.of(), List.of(new FaultyWire()));
+        cluster = TestCluster.startInOneJvm(data, 2, List.of(), List.of(new FaultyWire(), new FaultyReminder()));
     }
 
     @AfterAll
@@ -161,6 +214,16 @@ final class ConditionsIT {
                 .containsPattern("skipped by an operator, after: .*the balance would be too large");
         assertThat(parvi(0, new ExplainCommand(), "transfer/t"))
                 .contains("event-skipped: Its event 2", "command-rejected: For its event 2, account/to-t");
+    }
+
+    @Test
+    void a_scheduled_command_whose_receiver_throws_is_named_until_it_has_an_outcome() throws IOException {
+        TestNode.send("POST", cluster.url() + "/reminder/r/set", "{\"seconds\": 1}", "Request-Timeout", "60");
+
+        requireOnEachNode("command-late", "reminder-steps", "reminder/r keeps failing");
+
+        REPAIRED.add("r");
+        ConditionJudge.requireNoProblem(cluster.nodes());
     }
 
     private static void run(String id, String fault) throws IOException {

@@ -7,6 +7,7 @@ import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
+import dev.parvi.testkit.harness.ConditionJudge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,8 @@ final class DangerousCodeScenario {
                             "The code of ledger/to is quarantined for 20 minutes, because it has filled the heap of");
                     assertThat(Files.readString(node.log())).contains("ledger/to is quarantined");
                 }
+            var survivors = cluster.nodes().stream().filter(TestNode::isAlive).toList();
+            ConditionJudge.requireProblemOf("ledger", survivors);
             var refusal = TestNode.send("GET", api.node().url() + "/ledger/to", "", "Request-Timeout", "2");
             assertThat(refusal.statusCode()).isEqualTo(503);
             assertThat(refusal.body()).contains("is quarantined");

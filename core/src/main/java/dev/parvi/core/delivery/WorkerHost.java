@@ -138,6 +138,8 @@ public interface WorkerHost {
         ANSWERED,
         /** With a failure, after which another attempt follows. */
         FAILED,
+        /** With {@link dev.parvi.entity.RetryAfter}, so that the attempt does not count. */
+        POSTPONED,
         GIVEN_UP
     }
 
@@ -169,7 +171,7 @@ public interface WorkerHost {
         default void onGivenUp(String entity, String event, String step, String reason) {}
 
         /**
-         * Reports the end of an attempt of a step of a process, unless the step has ended at its first attempt without giving up.
+         * Reports the end of an attempt of a step of a process.
          *
          * @param place the place of the step in the journal
          */
@@ -192,6 +194,12 @@ public interface WorkerHost {
         default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
             return Activity.within(command.trace());
         }
+
+        /** Reports that the command of a timer has had no outcome, and is sent again after the pause. */
+        default void onTimerFailed(Schedule.Timer timer, Duration pause) {}
+
+        /** Reports that the command of a timer has had its outcome. */
+        default void onTimerAnswered(Schedule.Timer timer) {}
 
         /** Reports that an entity has rejected its alarm, which is tried again. */
         default void onAlarmFailed(String entity, Rejection rejection) {}

@@ -45,12 +45,31 @@ public final class ProcessConditions {
         });
     }
 
+    /** The journal does not count an attempt that asks for a pause. So the caller names the place of the step that it has seen ask. */
+    public static Optional<Condition> ofPostponedStep(String process, ProcessState state, int place) {
+        return state.getCallsList().stream()
+                .filter(call -> call.getPlace() == place && isOpenStep(state, call))
+                .findFirst()
+                .map(call -> ConditionKind.FAILING_STEPS
+                        .of(
+                                process,
+                                "In " + process + ", " + Calls.describe(call)
+                                        + " has asked for a pause with RetryAfter, and has had no result for ten minutes.")
+                        .build());
+    }
+
+    private static boolean isOpenStep(ProcessState state, ProcessCall call) {
+        return call.getKind() == ProcessCall.Kind.STEP
+                && Calls.isOpen(call)
+                && state.getStatus() == ProcessInfo.Status.RUNNING;
+    }
+
     private static Optional<Condition.Builder> of(
             String process, ProcessState state, ProcessCall call, ProcessLine line) {
         var isStep = call.getKind() == ProcessCall.Kind.STEP;
         var start = "In " + process + ", " + Calls.describe(call);
         var error = line.getFailure().isEmpty() ? "." : ": " + line.getFailure() + ".";
-        if (isStep && Calls.isOpen(call) && call.getAttempts() > 0 && state.getStatus() == ProcessInfo.Status.RUNNING)
+        if (isOpenStep(state, call) && call.getAttempts() > 0)
             return Optional.of(ConditionKind.FAILING_STEPS.of(
                     process, start + " has failed in attempt " + call.getAttempts() + error));
         if (!call.hasRejection()) return Optional.empty();

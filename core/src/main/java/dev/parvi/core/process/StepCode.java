@@ -150,13 +150,15 @@ final class StepCode {
                 .setKind(ProcessReport.Kind.ENDED)
                 .setProgress(progress.end());
         if (!outcome.hasRejection() || outcome.getRejects()) {
-            if (call.getAttempts() > 0) observe(AttemptEnd.ANSWERED);
+            observe(AttemptEnd.ANSWERED);
             return report.setOutcome(outcome);
         }
         var asked = retryAfter();
-        if (asked.isPresent())
+        if (asked.isPresent()) {
+            observe(AttemptEnd.POSTPONED);
             return report.setKind(ProcessReport.Kind.INTERRUPTED)
                     .setPauseMillis(asked.get().toMillis());
+        }
         var number = call.getAttempts() + 1;
         var isLast = number >= step.retry().attempts()
                 || !outcome.getRejection().getCode().isEmpty();

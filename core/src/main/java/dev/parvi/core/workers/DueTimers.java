@@ -300,7 +300,7 @@ final class DueTimers implements WorkerTimers {
                     return false;
                 }
                 var lane = lanes.of(timer.entity());
-                if (lane != null && lane.isDelayed()) return postpone(HELD_MIN, HELD_MAX, now);
+                if (lane != null && lane.isDelayed()) return postpone(pause(HELD_MIN, HELD_MAX, now), now);
                 if (required < 0 && mayStart) reading = host.watch(readHead());
                 return required >= 0 && lane == null && makesRoom(now);
             } catch (InvalidProtocolBufferException | RuntimeException failure) {
@@ -381,6 +381,7 @@ final class DueTimers implements WorkerTimers {
             var isFinal = isUsed || RetryPolicy.of(sent, outcome) == RetryPolicy.Verdict.FINAL;
             activity.end(!isFinal && outcome instanceof Throwable failure ? failure : null);
             if (!isFinal) return retry(outcome.toString(), now);
+            host.observer().onTimerAnswered(timer);
             if (outcome instanceof Rejection rejection)
                 activity.run(() -> host.observer().onRejected(sent, rejection, false));
             if (times == null || outcome instanceof Rejection gone && gone.code() == Rejection.Code.DELETED)
@@ -393,14 +394,20 @@ final class DueTimers implements WorkerTimers {
             activity.run(() -> host.observer()
                     .warn("sends the scheduled command \"" + timer.name() + "\" of " + timer.entity() + " again later: "
                             + reason));
-            return postpone(RETRY_MIN, RETRY_MAX, now);
+            var pause = pause(RETRY_MIN, RETRY_MAX, now);
+            host.observer().onTimerFailed(timer, pause);
+            return postpone(pause, now);
         }
 
         /** Doubles the time since the command could be sent with each attempt. */
-        private boolean postpone(Duration min, Duration max, Moment now) {
+        private Duration pause(Duration min, Duration max, Moment now) {
             var since = now.millis() - Math.max(scheduledMillis(), startedMillis);
-            var until = now.millis() + Math.max(min.toMillis(), Math.min(since, max.toMillis()));
-            return later.add(new Postponement(timer, Math.max(until, timer.timeMillis() + 1)));
+            return Duration.ofMillis(Math.clamp(since, min.toMillis(), max.toMillis()));
+        }
+
+        private boolean postpone(Duration pause, Moment now) {
+            return later.add(
+                    new Postponement(timer, Math.max(now.millis() + pause.toMillis(), timer.timeMillis() + 1)));
         }
 
         private long scheduledMillis() {

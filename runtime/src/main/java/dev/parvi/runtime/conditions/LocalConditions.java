@@ -67,6 +67,7 @@ final class LocalConditions {
         return Stream.of(
                         conditions.stream().map(Condition.Builder::build).toList(),
                         node.entities().quarantinedHistories(),
+                        node.failures().timers().conditions(),
                         node.failures().givenUp())
                 .flatMap(List::stream)
                 .toList();

@@ -2,8 +2,6 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.alarms.AlarmWorker;
-import dev.parvi.core.delivery.ActionLog;
-import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -16,7 +14,6 @@ import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.StoredConsumers;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
@@ -32,6 +29,7 @@ import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.PendingEvents;
 import dev.parvi.protobuf.ScheduledCommand;
 import dev.parvi.runtime.history.ShownRevisions;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +59,6 @@ public final class ConsumerAdmin {
     private static final int PAGES_MAX = 20;
 
     private static final int SCHEDULED_MAX = 20;
-    private static final int SKIP_ATTEMPTS_MAX = 5;
 
     private final List<EventConsumer<?>> consumers;
     private final List<String> purged;
@@ -373,33 +370,15 @@ public final class ConsumerAdmin {
     public boolean skip(String consumer, String entity, long revision) {
         // The worker records later events as soon as it sees the resolution, and the records must be in the order of
         // their events.
-        for (var attempt = 1; !recordSkip(consumer, entity, revision); attempt++)
-            if (attempt == SKIP_ATTEMPTS_MAX) throw new NotServing("a delivery of this event is under way; try again");
+        new SkipRecord(store, consumer, entity, revision)
+                .store(() -> heldNow(consumer, entity), InstantSource.system());
         return resolve(consumer, entity, revision, Positions.Resolution.SKIP);
     }
 
-    /**
-     * Returns false if a delivery or a purge has changed the log meanwhile. The log is read first, so that its fence covers the other checks. No purge
-     * would find the record of an event that is removed or erased, so such an event gets none.
-     */
-    private boolean recordSkip(String consumer, String entity, long revision) {
-        var log = DataKind.STEPS.logOf(consumer, entity);
-        var last = store.last(log).join();
-        var position = new PositionLog(
-                        store, consumer, positions.workerOf(consumer, entity).join())
-                .read()
-                .join();
-        var held = held(consumer, entity, position)
-                .map(PendingEvents::getHeld)
-                .filter(each -> each.getRevision() == revision);
-        var place = new ShownRevision(revision).place();
-        var events = store.read(entity, place, place, 1).join();
-        if (held.isEmpty()
-                || events.isEmpty()
-                || ErasedEvents.of(store, List.of(entity)).join().contains(entity, place)) return true;
-        var skip = ActionLog.skipOf(events.getFirst(), held.get().getFailure(), System.currentTimeMillis(), last);
-        return store.append(log, last.map(Logs.Entry::revision).orElse(0L), List.of(skip))
-                .join();
+    private Optional<HeldView> heldNow(String consumer, String entity) {
+        var log = new PositionLog(
+                store, consumer, positions.workerOf(consumer, entity).join());
+        return held(consumer, entity, log.read().join()).map(PendingEvents::getHeld);
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.sharding.RunningCode;
 import dev.parvi.traces.WorkSpan;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,20 @@ class DeliveryLines implements WorkerHost.Observer {
                 WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()),
                 running,
                 new CodeSubject(timer.entity(), consumer));
+    }
+
+    @Override
+    public void onTimerFailed(Schedule.Timer timer, Duration pause) {
+        failures.timers().onFailed(nameOf(timer), pause);
+    }
+
+    @Override
+    public void onTimerAnswered(Schedule.Timer timer) {
+        failures.timers().onAnswered(nameOf(timer));
+    }
+
+    private FailingTimers.Name nameOf(Schedule.Timer timer) {
+        return new FailingTimers.Name(consumer, timer.entity(), timer.name());
     }
 
     @Override

@@ -14,11 +14,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.TreeMap;
 
 /**
@@ -31,11 +29,16 @@ public final class RecentFailures {
     /** A step that fails once and then succeeds is no problem. */
     private static final Duration FAILING_AFTER = Duration.ofSeconds(10);
 
+    /** A provider that asks for a pause is working, so this time is as long as for a full limit. */
+    private static final Duration POSTPONED_AFTER = Duration.ofMinutes(10);
+
     private static final int HOURS_SHOWN = 24;
 
     private final InstantSource clock;
 
-    /** The time of the first failure of each step. The step that has failed last is the last one. */
+    private final FailingTimers timers;
+
+    /** The time from which each step is suspected. The step that has failed last is the last one. */
     private final SequencedMap<Step, Instant> failing = new LinkedHashMap<>();
 
     private final Map<Subject, GivenUp> givenUp = new LinkedHashMap<>();
@@ -56,11 +59,20 @@ public final class RecentFailures {
 
     public RecentFailures(InstantSource clock) {
         this.clock = clock;
+        this.timers = new FailingTimers(clock);
+    }
+
+    public FailingTimers timers() {
+        return timers;
     }
 
     synchronized void onAttemptEnded(String consumer, String process, int place, String step, AttemptEnd end) {
-        var first = failing.remove(new Step(process, place));
-        if (end == AttemptEnd.FAILED) failing.put(new Step(process, place), first == null ? clock.instant() : first);
+        var key = new Step(process, place);
+        var earlier = failing.remove(key);
+        if (end == AttemptEnd.FAILED || end == AttemptEnd.POSTPONED) {
+            var from = clock.instant().plus(end == AttemptEnd.FAILED ? FAILING_AFTER : POSTPONED_AFTER);
+            failing.put(key, earlier == null || from.isBefore(earlier) ? from : earlier);
+        }
         if (failing.size() > STEPS_MAX) failing.pollFirstEntry();
         if (end == AttemptEnd.GIVEN_UP)
             onGivenUp(ConditionKind.STEP_GIVEN_UP, consumer, process, "In " + process + ", " + step + " has given up.");
@@ -75,15 +87,15 @@ public final class RecentFailures {
     }
 
     /**
-     * Returns the processes of a type whose steps have been failing for a while, the latest failure first. A process
+     * Returns the processes of a type whose steps have been failing for a while, with the place of such a step, the latest failure first. A process
      * may have continued on another node or may have been cancelled since, so the caller must check its state.
      */
-    synchronized SequencedSet<String> suspects(String type) {
-        var before = clock.instant().minus(FAILING_AFTER);
+    synchronized SequencedMap<String, Integer> suspects(String type) {
+        var now = clock.instant();
         var prefix = EntityName.prefixOf(type);
-        var suspects = new LinkedHashSet<String>();
-        failing.reversed().forEach((step, first) -> {
-            if (step.process.startsWith(prefix) && !first.isAfter(before)) suspects.add(step.process);
+        var suspects = new LinkedHashMap<String, Integer>();
+        failing.reversed().forEach((step, from) -> {
+            if (step.process.startsWith(prefix) && !from.isAfter(now)) suspects.putIfAbsent(step.process, step.place);
         });
         return suspects;
     }

@@ -4,6 +4,7 @@ import dev.parvi.core.alarms.AlarmWorker;
 import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.conditions.Conditions;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.ProcessConditions;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
@@ -188,9 +189,9 @@ public final class WorkConditions {
     private List<Condition> failingStepsOf(String type) {
         var suspects = failures.suspects(type);
         var cases = new ArrayList<Condition.Builder>();
-        for (var process : suspects.stream().limit(SUSPECTS_MAX).toList()) {
+        for (var process : suspects.keySet().stream().limit(SUSPECTS_MAX).toList()) {
             if (cases.size() == Conditions.EXAMPLES_MAX) break;
-            var failing = failingStepOf(process);
+            var failing = failingStepOf(process, suspects.getOrDefault(process, 0));
             if (failing.isPresent())
                 cases.add(failing.get().toBuilder().setSubject(type).addEntities(process));
             else {
@@ -202,12 +203,14 @@ public final class WorkConditions {
     }
 
     /** A process whose history is unreadable or deleted has no failing step. */
-    private Optional<Condition> failingStepOf(String process) {
+    private Optional<Condition> failingStepOf(String process, int place) {
         var name = EntityName.parse(process);
         try {
-            return processes.conditionsOf(process, processes.storedState(name.type(), name.id())).stream()
+            var state = processes.storedState(name.type(), name.id());
+            return processes.conditionsOf(process, state).stream()
                     .filter(ConditionKind.FAILING_STEPS::isKindOf)
-                    .findFirst();
+                    .findFirst()
+                    .or(() -> ProcessConditions.ofPostponedStep(process, state, place));
         } catch (DamagedRecord | CommandPipeline.Unreplayable | IllegalArgumentException _) {
             return Optional.empty();
         }

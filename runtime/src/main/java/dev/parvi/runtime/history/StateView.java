@@ -7,8 +7,10 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.JsonCheck;
 import dev.parvi.http.json.PackedJson;
 import dev.parvi.http.streams.PublicView;
@@ -105,6 +107,10 @@ public final class StateView {
 
     /** Adds an entry for an empty message as well, because it may be present or absent. */
     private static void collectNested(String path, Message nested, Map<String, String> values) {
+        if (nested instanceof Timestamp time && Timestamps.isValid(time)) {
+            values.put(path, Timestamps.toString(time));
+            return;
+        }
         var before = values.size();
         collect(path, nested, values);
         if (values.size() == before) values.put(path, "{}");

@@ -18,16 +18,53 @@ final class RecentFailuresTest {
         end("wire/a", 0, AttemptEnd.FAILED);
         end("wire/b", 0, AttemptEnd.FAILED);
         end("wires/c", 0, AttemptEnd.FAILED);
-        assertThat(failures.suspects("wire")).isEmpty();
+        assertThat(failures.suspects("wire").keySet()).isEmpty();
 
         now = now.plusSeconds(10);
         end("wire/a", 0, AttemptEnd.FAILED);
         end("wire/a", 1, AttemptEnd.ANSWERED);
-        assertThat(failures.suspects("wire")).containsExactly("wire/a", "wire/b");
+        assertThat(failures.suspects("wire").keySet()).containsExactly("wire/a", "wire/b");
 
         end("wire/a", 0, AttemptEnd.ANSWERED);
         end("wire/b", 0, AttemptEnd.GIVEN_UP);
+        assertThat(failures.suspects("wire").keySet()).isEmpty();
+    }
+
+    @Test
+    void a_step_that_only_asks_for_pauses_is_suspected_after_ten_minutes() {
+        end("wire/a", 2, AttemptEnd.POSTPONED);
+        now = now.plus(Duration.ofMinutes(9));
+        end("wire/a", 2, AttemptEnd.POSTPONED);
         assertThat(failures.suspects("wire")).isEmpty();
+
+        now = now.plus(Duration.ofMinutes(1));
+        assertThat(failures.suspects("wire")).containsEntry("wire/a", 2);
+
+        end("wire/a", 2, AttemptEnd.ANSWERED);
+        assertThat(failures.suspects("wire")).isEmpty();
+    }
+
+    @Test
+    void a_timer_is_named_while_it_fails_again_and_again() {
+        var timers = failures.timers();
+        var answered = new FailingTimers.Name("bells", "reminder/a", "ring");
+        var cancelled = new FailingTimers.Name("bells", "reminder/b", "ring");
+        timers.onFailed(answered, Duration.ofSeconds(20));
+        timers.onFailed(cancelled, Duration.ofSeconds(20));
+        now = now.plusSeconds(20);
+        assertThat(timers.conditions()).isEmpty();
+
+        timers.onFailed(answered, Duration.ofSeconds(40));
+        timers.onFailed(cancelled, Duration.ofSeconds(40));
+        assertThat(Conditions.merged(timers.conditions()))
+                .map(Condition::getCount)
+                .containsExactly(2L);
+
+        timers.onAnswered(answered);
+        assertThat(timers.conditions()).flatMap(Condition::getEntitiesList).containsExactly("reminder/b");
+
+        now = now.plusSeconds(71);
+        assertThat(timers.conditions()).isEmpty();
     }
 
     @Test
@@ -35,7 +72,7 @@ final class RecentFailuresTest {
         for (var n = 0; n < 10_500; n++) end("wire/" + n, 0, AttemptEnd.FAILED);
         now = now.plusSeconds(10);
 
-        assertThat(failures.suspects("wire"))
+        assertThat(failures.suspects("wire").keySet())
                 .hasSize(10_000)
                 .startsWith("wire/10499")
                 .endsWith("wire/500");
