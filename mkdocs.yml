@@ -35,60 +35,43 @@ nav:
       - testing.md
       - deployment.md
       - guarantees.md
-      - recipes.md
   - Build:
       - project.md
       - consumers.md
-      - twins.md
-      - steps.md
-      - process-reference.md
-      - tasks.md
-      - limits.md
-      - lists.md
+      - process-details.md
+      - recipes.md
       - changing-entities.md
       - retention.md
-      - deletion.md
-      - samples.md
-  - Integrate:
-      - embedding.md
-      - spring.md
-      - kafka.md
-      - webhooks.md
-      - pekko-journal.md
   - Call:
       - http.md
-      - batches.md
-      - streams.md
-      - grpc.md
-      - java-client.md
-      - typescript.md
-  - Test:
-      - simulation.md
-      - failure-testing.md
+      - clients.md
+  - Integrate:
+      - spring.md
+      - kafka.md
+      - pekko-journal.md
   - Run:
-      - install.md
-      - containers.md
-      - kubernetes.md
       - cluster.md
-      - storage.md
-      - postgresql.md
-      - cassandra.md
       - security.md
-      - configuration.md
-      - advanced-settings.md
-      - sizing.md
+      - storage.md
+      - cassandra.md
   - Operate:
-      - conditions.md
-      - runbook.md
-      - risks.md
-      - explain.md
+      - troubleshooting.md
       - monitoring.md
-      - overload.md
       - backup.md
       - restore.md
       - upgrade.md
-  - Judge:
-      - comparison.md
-      - evidence.md
-      - benchmark.md
-      - architecture.md
+  - Reference:
+      - reference/settings.md
+      - reference/advanced-settings.md
+      - reference/commands.md
+      - reference/routes.md
+      - reference/problems.md
+      - reference/conditions.md
+      - reference/alerts.md
+      - reference/metrics.md
+      - reference/chart.md
+  - For contributors:
+      - contributing/architecture.md
+      - contributing/evidence.md
+      - contributing/benchmark.md
+      - contributing/scale.md

@@ -21,7 +21,7 @@ tests:
             exp_annotations:
               summary: 'Node a is down'
               description: 'Prometheus cannot read its metrics. Its entities move to other nodes, if there are any.'
-              runbook: docs/runbook.md#parvinodedown
+              runbook: docs/reference/alerts.md#parvinodedown
   - name: ParviNoNodes
     interval: 1m
     input_series:
@@ -40,7 +40,7 @@ tests:
             exp_annotations:
               summary: 'A cluster has no nodes'
               description: 'Prometheus finds none to read, so no other alert can fire.'
-              runbook: docs/runbook.md#parvinonodes
+              runbook: docs/reference/alerts.md#parvinonodes
   - name: ParviNoNodes without any target
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
             exp_annotations:
               summary: 'A cluster has no nodes'
               description: 'Prometheus finds none to read, so no other alert can fire.'
-              runbook: docs/runbook.md#parvinonodes
+              runbook: docs/reference/alerts.md#parvinonodes
   - name: ParviNodeNotReady
     interval: 1m
     input_series:
@@ -74,7 +74,7 @@ tests:
             exp_annotations:
               summary: 'Node a is not ready'
               description: 'It is not a member of the cluster, it is draining, or it cannot reach its entities.'
-              runbook: docs/runbook.md#parvinodenotready
+              runbook: docs/reference/alerts.md#parvinodenotready
   - name: ParviMembersUnreachable
     interval: 1m
     input_series:
@@ -95,7 +95,7 @@ tests:
             exp_annotations:
               summary: 'The node s does not respond'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#silent-node
+              runbook: docs/reference/conditions.md#silent-node
   - name: ParviClusterDivided
     interval: 1m
     input_series:
@@ -112,7 +112,7 @@ tests:
             exp_annotations:
               summary: 'Nodes do not agree on the members of the cluster'
               description: 'Some nodes see more members than others for longer than a failover takes. Possible causes are a network partition or two clusters.'
-              runbook: docs/runbook.md#parviclusterdivided
+              runbook: docs/reference/alerts.md#parviclusterdivided
   - name: ParviRequestsFail
     interval: 1m
     input_series:
@@ -129,7 +129,7 @@ tests:
             exp_annotations:
               summary: '10% of the requests fail because of the cluster'
               description: 'Their entities are not available, the store does not respond, or the nodes are overloaded.'
-              runbook: docs/runbook.md#parvirequestsfail
+              runbook: docs/reference/alerts.md#parvirequestsfail
   - name: ParviSlow
     interval: 1m
     input_series:
@@ -149,7 +149,7 @@ tests:
             exp_annotations:
               summary: '1 % of the requests for account take longer than a second'
               description: 'parvi_entity_stage_duration_seconds shows the slow stage.'
-              runbook: docs/runbook.md#parvislow
+              runbook: docs/reference/alerts.md#parvislow
   - name: ParviStoreStalled
     interval: 1m
     input_series:
@@ -170,25 +170,23 @@ tests:
             exp_annotations:
               summary: 'The store does not answer the node s'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#stalled-store
+              runbook: docs/reference/conditions.md#stalled-store
   - name: ParviStoreFails
     interval: 1m
     input_series:
-      - series: 'parvi_store_append_duration_seconds_count{result="failed",instance="a"}'
-        values: '0+60x30'
-      - series: 'parvi_store_append_duration_seconds_count{result="stored",instance="b"}'
-        values: '0+60x30'
+      - series: 'parvi_condition{name="failing-writes",severity="critical",subject="s",instance="a"}'
+        values: '1x20'
     alert_rule_test:
       - alertname: ParviStoreFails
         eval_time: 15m
         exp_alerts:
           - exp_labels:
-              instance: a
+              subject: s
               severity: critical
             exp_annotations:
-              summary: 'Appends of a fail'
+              summary: 'The writes of the node s fail'
               description: 'Commands fail with 503 or 504. Acknowledged commands are not lost.'
-              runbook: docs/runbook.md#parvistorefails
+              runbook: docs/reference/alerts.md#parvistorefails
   - name: ParviFencesLost
     interval: 1m
     input_series:
@@ -203,7 +201,7 @@ tests:
             exp_annotations:
               summary: 'Nodes keep taking entities from each other'
               description: 'Two nodes append to the same entities. A few fenced appends are normal when shards move. This many indicate two clusters with one store, or a removed member that is still running.'
-              runbook: docs/runbook.md#parvifenceslost
+              runbook: docs/reference/alerts.md#parvifenceslost
   - name: ParviEntitiesQuarantined
     interval: 1m
     input_series:
@@ -224,7 +222,7 @@ tests:
             exp_annotations:
               summary: 'Entities of the type s are quarantined'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#quarantined-history
+              runbook: docs/reference/conditions.md#quarantined-history
   - name: ParviConsumerBehind
     interval: 1m
     input_series:
@@ -244,7 +242,7 @@ tests:
             exp_annotations:
               summary: 'The consumer s is behind'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#consumer-behind
+              runbook: docs/reference/conditions.md#consumer-behind
   - name: ParviConsumerFails
     interval: 1m
     input_series:
@@ -265,7 +263,7 @@ tests:
             exp_annotations:
               summary: 'Work of s fails, and waits'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#consumer-failed
+              runbook: docs/reference/conditions.md#consumer-failed
   - name: ParviProcessStepFails
     interval: 1m
     input_series:
@@ -286,7 +284,7 @@ tests:
             exp_annotations:
               summary: 'Steps of s keep failing'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#failing-steps
+              runbook: docs/reference/conditions.md#failing-steps
   - name: ParviProcessEffectUnsettled
     interval: 1m
     input_series:
@@ -307,7 +305,7 @@ tests:
             exp_annotations:
               summary: 'Processes of s have left unsettled effects'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#unsettled-effects
+              runbook: docs/reference/conditions.md#unsettled-effects
   - name: ParviLimitBehind
     interval: 1m
     input_series:
@@ -328,7 +326,7 @@ tests:
             exp_annotations:
               summary: 'A step has waited for the limit s for more than half an hour'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#full-limit
+              runbook: docs/reference/conditions.md#full-limit
   - name: ParviProcessDoesNotEnd
     interval: 1m
     input_series:
@@ -346,7 +344,7 @@ tests:
             exp_annotations:
               summary: 'A process of the type wire has run for more than a week'
               description: 'Change the limit for a type whose processes are meant to wait longer.'
-              runbook: docs/runbook.md#parviprocessdoesnotend
+              runbook: docs/reference/alerts.md#parviprocessdoesnotend
   - name: ParviConsumerStopped
     interval: 1m
     input_series:
@@ -367,7 +365,7 @@ tests:
             exp_annotations:
               summary: 's waits until an operator resets it'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#stopped-consumer
+              runbook: docs/reference/conditions.md#stopped-consumer
   - name: ParviCommandsLate
     interval: 1m
     input_series:
@@ -391,7 +389,7 @@ tests:
             exp_annotations:
               summary: 'Scheduled commands of mails are late'
               description: 'One in ten is sent more than five seconds after its time.'
-              runbook: docs/runbook.md#parvicommandslate
+              runbook: docs/reference/alerts.md#parvicommandslate
   - name: ParviKafkaBehind
     interval: 1m
     input_series:
@@ -411,7 +409,7 @@ tests:
             exp_annotations:
               summary: '7 records of stuck wait'
               description: 'That is more than the cluster has handled in five minutes.'
-              runbook: docs/runbook.md#parvikafkabehind
+              runbook: docs/reference/alerts.md#parvikafkabehind
   - name: ParviDeadLetters
     interval: 1m
     input_series:
@@ -429,47 +427,37 @@ tests:
             exp_annotations:
               summary: 'Records of positions have become dead letters'
               description: 'They have had no effect. The header parvi-reason of each says why.'
-              runbook: docs/runbook.md#parvideadletters
+              runbook: docs/reference/alerts.md#parvideadletters
   - name: ParviKafkaGap
     interval: 1m
     input_series:
-      - series: 'parvi_kafka_gaps_total{topic="positions",instance="a"}'
+      - series: 'parvi_condition{name="kafka-gap",severity="risk",instance="a"}'
         values: '1x20'
-      - series: 'parvi_kafka_gaps_total{topic="orders",instance="a"}'
-        values: '0x20'
     alert_rule_test:
       - alertname: ParviKafkaGap
-        eval_time: 10m
+        eval_time: 15m
         exp_alerts:
           - exp_labels:
-              topic: positions
               severity: critical
             exp_annotations:
-              summary: 'Kafka has removed records of positions that may be unread'
-              description: 'The risk kafka-gap names the partitions and offsets.'
-              runbook: docs/runbook.md#parvikafkagap
+              summary: 'Kafka has removed records that may be unread'
+              description: 'parvi check --risks names the partitions and offsets.'
+              runbook: docs/reference/alerts.md#parvikafkagap
   - name: ParviCertificateExpires
     interval: 1m
     input_series:
-      - series: 'parvi_certificate_start_timestamp_seconds{file="tls.crt",instance="a"}'
-        values: '0x70'
-      - series: 'parvi_certificate_expiry_timestamp_seconds{file="tls.crt",instance="a"}'
-        values: '4000x70'
-      - series: 'parvi_certificate_start_timestamp_seconds{file="ca.crt",instance="a"}'
-        values: '0x70'
-      - series: 'parvi_certificate_expiry_timestamp_seconds{file="ca.crt",instance="a"}'
-        values: '6000x70'
+      - series: 'parvi_condition{name="certificates",severity="risk",instance="a"}'
+        values: '1x20'
     alert_rule_test:
       - alertname: ParviCertificateExpires
-        eval_time: 60m
+        eval_time: 15m
         exp_alerts:
           - exp_labels:
-              file: tls.crt
               severity: warning
             exp_annotations:
-              summary: 'tls.crt expires in 6m 40s'
-              description: 'It should have been renewed by now.'
-              runbook: docs/runbook.md#parvicertificateexpires
+              summary: 'A certificate is due for renewal, or is not valid'
+              description: 'parvi check --risks names the file.'
+              runbook: docs/reference/alerts.md#parvicertificateexpires
   - name: ParviCertificateExpired
     interval: 1m
     input_series:
@@ -487,7 +475,7 @@ tests:
             exp_annotations:
               summary: 'tls.crt has expired'
               description: 'New connections fail, although the nodes are ready.'
-              runbook: docs/runbook.md#parvicertificateexpired
+              runbook: docs/reference/alerts.md#parvicertificateexpired
   - name: ParviTaskFails
     interval: 1m
     input_series:
@@ -508,7 +496,7 @@ tests:
             exp_annotations:
               summary: 'A background task of the node s fails'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#failing-task
+              runbook: docs/reference/conditions.md#failing-task
   - name: ParviBackupBehind
     interval: 1m
     input_series:
@@ -527,7 +515,7 @@ tests:
             exp_annotations:
               summary: 'The backup is behind'
               description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
-              runbook: docs/runbook.md#parvibackupbehind
+              runbook: docs/reference/alerts.md#parvibackupbehind
   - name: ParviBackupBehind without a writer
     interval: 1m
     input_series:
@@ -548,7 +536,7 @@ tests:
             exp_annotations:
               summary: 'The backup is behind'
               description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
-              runbook: docs/runbook.md#parvibackupbehind
+              runbook: docs/reference/alerts.md#parvibackupbehind
   - name: ParviStandbyBehind
     interval: 1m
     input_series:
@@ -563,7 +551,7 @@ tests:
             exp_annotations:
               summary: 'The standby is behind'
               description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
-              runbook: docs/runbook.md#parvistandbybehind
+              runbook: docs/reference/alerts.md#parvistandbybehind
   - name: ParviRetentionBehind
     interval: 1m
     input_series:
@@ -579,7 +567,7 @@ tests:
             exp_annotations:
               summary: 'Old data of car is not removed'
               description: 'No pass has removed all of it for six hours. The store grows, and keeps data for longer than its type says.'
-              runbook: docs/runbook.md#parviretentionbehind
+              runbook: docs/reference/alerts.md#parviretentionbehind
   - name: ParviOverloaded
     interval: 1m
     input_series:
@@ -597,7 +585,7 @@ tests:
             exp_annotations:
               summary: 'a is overloaded and refuses requests'
               description: 'Add nodes, use a faster store, or reduce the request rate of clients.'
-              runbook: docs/runbook.md#parvioverloaded
+              runbook: docs/reference/alerts.md#parvioverloaded
   - name: ParviThreadsBusy
     interval: 1m
     input_series:
@@ -617,7 +605,7 @@ tests:
             exp_annotations:
               summary: 'Tasks of a wait for a thread'
               description: 'The CPU is saturated. After some seconds, other nodes consider this one failed.'
-              runbook: docs/runbook.md#parvithreadsbusy
+              runbook: docs/reference/alerts.md#parvithreadsbusy
   - name: ParviHeapFull
     interval: 1m
     input_series:
@@ -640,7 +628,7 @@ tests:
             exp_annotations:
               summary: 'The heap of a is full'
               description: 'Garbage collection slows the node down, and it will run out of memory. Look for a leak in your code, or increase the heap.'
-              runbook: docs/runbook.md#parviheapfull
+              runbook: docs/reference/alerts.md#parviheapfull
   - name: ParviCommandsLost
     interval: 1m
     input_series:
@@ -657,7 +645,7 @@ tests:
             exp_annotations:
               summary: 'The store lacks acknowledged commands'
               description: 'It was restored or has failed over under running nodes. Repeat the lost commands.'
-              runbook: docs/runbook.md#parvicommandslost
+              runbook: docs/reference/alerts.md#parvicommandslost
   - name: ParviRingUnrepaired
     interval: 1m
     input_series:
@@ -674,7 +662,7 @@ tests:
             exp_annotations:
               summary: 'A change of the Cassandra ring waits for a repair'
               description: 'Until then, the loss of one more server can stop the service. Start the repair, and delay all maintenance.'
-              runbook: docs/runbook.md#parviringunrepaired
+              runbook: docs/reference/alerts.md#parviringunrepaired
   - name: ParviRisk
     interval: 1m
     input_series:
@@ -692,7 +680,7 @@ tests:
             exp_annotations:
               summary: 'The cluster has the risk server-down'
               description: 'parvi check --risks says what could be lost, and what to change.'
-              runbook: docs/runbook.md#parvirisk
+              runbook: docs/reference/alerts.md#parvirisk
   - name: ParviCondition
     interval: 1m
     input_series:
@@ -715,7 +703,7 @@ tests:
             exp_annotations:
               summary: 'The cluster has the problem unserved-type'
               description: 'parvi check has the cause and the remedy.'
-              runbook: docs/conditions.md#unserved-type
+              runbook: docs/reference/conditions.md#unserved-type
   - name: a healthy cluster hides no problem of another one
     interval: 1m
     input_series:
@@ -739,7 +727,7 @@ tests:
             exp_annotations:
               summary: '100% of the requests fail because of the cluster'
               description: 'Their entities are not available, the store does not respond, or the nodes are overloaded.'
-              runbook: docs/runbook.md#parvirequestsfail
+              runbook: docs/reference/alerts.md#parvirequestsfail
       - alertname: ParviBackupBehind
         eval_time: 15m
         exp_alerts:
@@ -749,7 +737,7 @@ tests:
             exp_annotations:
               summary: 'The backup is behind'
               description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
-              runbook: docs/runbook.md#parvibackupbehind
+              runbook: docs/reference/alerts.md#parvibackupbehind
   - name: a healthy cluster
     interval: 1m
     input_series:

@@ -79,7 +79,7 @@ variable "store" {
 }
 
 variable "settings" {
-  description = "Settings of Parvi, such as { \"parvi.sharding.passivate-after\" = \"10m\" }. See docs/configuration.md."
+  description = "Settings of Parvi, such as { \"parvi.sharding.passivate-after\" = \"10m\" }. See docs/reference/settings.md."
   type        = any
   default     = {}
 

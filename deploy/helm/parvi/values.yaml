@@ -62,7 +62,7 @@ cassandra:
   nodes: 3
   storage: 5Gi
 
-# Settings of Parvi and of your code, such as "parvi.sharding.passivate-after": 10m. See docs/configuration.md.
+# Settings of Parvi and of your code, such as "parvi.sharding.passivate-after": 10m. See docs/reference/settings.md.
 # "parvi.http.idle-timeout" must be longer than the idle timeout of the ingress or load balancer in front. Its default of 61m is sufficient
 # for Envoy, Istio, nginx and the load balancers of AWS and Google.
 settings: {}

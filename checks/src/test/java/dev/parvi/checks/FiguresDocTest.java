@@ -37,7 +37,8 @@ final class FiguresDocTest {
         Files.copy(
                 script,
                 Files.createDirectories(folder.resolve("multi-jvm-tests/bench")).resolve("figures"));
-        Files.writeString(Files.createDirectory(folder.resolve("docs")).resolve("other.md"), "");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("docs/contributing")).resolve("other.md"), "");
         var readme = Files.writeString(folder.resolve("README.md"), PAGE);
         var commit = "git init -q && git add . && git -c user.name=test -c user.email=test@example.org commit -qm test";
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class AlertRulesTest {
     private static final Path RULES = Path.of("monitoring", "alerts.yaml");
     private static final Path TESTS = Path.of("monitoring", "alerts-test.yaml");
-    private static final Path RUNBOOK = Path.of("..", "docs", "runbook.md");
-    private static final Path CONDITIONS = Path.of("..", "docs", "conditions.md");
+    private static final Path RUNBOOK = Path.of("..", "docs", "reference", "alerts.md");
+    private static final Path CONDITIONS = Path.of("..", "docs", "reference", "conditions.md");
     private static final Pattern SELECTED = Pattern.compile("name[=!]~?\"([^\"]+)\"");
     private static final Pattern ALERT = Pattern.compile("(?m)^ +- alert: (\\w+)$");
     private static final Pattern QUERY = Pattern.compile("(?m)^ +expr: (.+)$");
@@ -46,7 +46,7 @@ class AlertRulesTest {
                 .filteredOn(rule -> rule.contains("expr:"))
                 .allSatisfy(rule -> {
                     var alert = rule.lines().findFirst().orElseThrow();
-                    if (rule.contains("runbook: 'docs/conditions.md#")) {
+                    if (rule.contains("runbook: 'docs/reference/conditions.md#")) {
                         assertThat(rule).contains("parvi_condition{");
                         var names = SELECTED.matcher(rule)
                                 .results()
@@ -58,7 +58,8 @@ class AlertRulesTest {
                                         .contains("### " + name));
                     } else {
                         assertThat(headings).contains("## " + alert);
-                        assertThat(rule).contains("runbook: docs/runbook.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
+                        assertThat(rule)
+                                .contains("runbook: docs/reference/alerts.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
                     }
                 });
     }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /** The metrics in the documentation. */
 final class Reference {
-    private static final Path PAGE = Path.of("..", "docs", "monitoring.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(parvi_\\w+)` \\| (\\w+) ");
     private static final Pattern METRIC = Pattern.compile("parvi_\\w+");
 

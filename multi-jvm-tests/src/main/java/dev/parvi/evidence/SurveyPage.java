@@ -35,7 +35,7 @@ final class SurveyPage {
     void safety(List<Safety.Row> rows, long seed) {
         out.println("## Nothing is lost, nothing is applied twice");
         out.println();
-        out.println("Each row is a [drill](failure-testing.md#drills) with seed " + seed
+        out.println("Each row is a [drill](../../testkit/drill/README.md) with seed " + seed
                 + " on a cluster and a store of its own, under the load of 16 clients.");
         out.println(
                 "At the end, the clients' answers are compared with the journal. *Failure* is the total duration of faults; *others* are");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Counts what each second costs a cluster with the samples on Cassandra, for the table in {@code docs/sizing.md}. The cluster doubles from three
+ * Counts what each second costs a cluster with the samples on Cassandra, for the table in {@code docs/contributing/scale.md}. The cluster doubles from three
  * nodes, up to the system property {@code parvi.counts.nodes}.
  */
 @NullMarked

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Counts the work of a cluster on PostgreSQL, for the table in {@code docs/sizing.md}. The limits are the same for all numbers of nodes and
+ * Counts the work of a cluster on PostgreSQL, for the table in {@code docs/contributing/scale.md}. The limits are the same for all numbers of nodes and
  * entities, which the system properties {@code parvi.counts.nodes} and {@code parvi.counts.entities} set.
  */
 @Isolated("The messages of all nodes in this JVM are counted together.")

@@ -28,8 +28,7 @@ final class SnippetsDocTest {
                 .map(SnippetsDocTest::withoutIndent)
                 .collect(Collectors.joining());
 
-        var snippets = Stream.of("docs/testing.md", "docs/simulation.md")
-                .flatMap(page -> snippets(ROOT.resolve(page)).stream());
+        var snippets = snippets(ROOT.resolve("docs/testing.md"));
 
         assertThat(snippets)
                 .isNotEmpty()

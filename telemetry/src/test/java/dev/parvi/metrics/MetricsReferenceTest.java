@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the documentation lists all metrics with their descriptions. */
 class MetricsReferenceTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "monitoring.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "metrics.md");
     private static final String BEGIN = "<!-- made by MetricsReferenceTest -->\n";
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
     private static final Pattern SUFFIX = Pattern.compile("_(bucket|sum|count)$");

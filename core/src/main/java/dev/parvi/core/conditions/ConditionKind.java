@@ -8,13 +8,13 @@ import dev.parvi.protobuf.Condition;
 import java.util.Locale;
 
 /**
- * Declares each condition except the risks, which are in {@link dev.parvi.persistence.RiskKind}. {@code docs/conditions.md} is generated from these
+ * Declares each condition except the risks, which are in {@link dev.parvi.persistence.RiskKind}. {@code docs/reference/conditions.md} is generated from these
  * declarations. Scripts and alerts select conditions by their {@link #text}, so the names must not change.
  */
 public enum ConditionKind {
     OTHER_MEMBERS(
             CRITICAL,
-            "the [roster](cluster.md#one-cluster-and-one-owner) lists a node that is lost or belongs to a second cluster",
+            "the [roster](../cluster.md#one-cluster-and-one-owner) lists a node that is lost or belongs to a second cluster",
             "This node loads no entity meanwhile. If it lasts longer than a failover, check that the store accepts writes, and look for a second cluster."),
     STORE_SILENT(
             CRITICAL,
@@ -34,19 +34,19 @@ public enum ConditionKind {
             "Complete the rolling update. If the oldest node runs another service, give each service its own data folder and store."),
     STOPPED_CONSUMER(
             CRITICAL,
-            "after a restore or an import, a consumer has no position [from which to continue](restore.md#consumers-after-a-restore)",
+            "after a restore or an import, a consumer has no position [from which to continue](../restore.md#consumers-after-a-restore)",
             "Choose where it continues with parvi consumers NAME --reset first, or --reset end."),
     WAITING_ALARMS(
             CRITICAL,
-            "after an import, the [alarms](twins.md#an-alarm) of a type wait for their release",
+            "after an import, the [alarms](../entities.md#an-alarm) of a type wait for their release",
             "parvi consumers shows how many are overdue. Release them with parvi consumers TYPE.alarm --reset end."),
     SILENT_NODE(
             WARNING,
-            "a member does not respond, and the cluster has not [removed](cluster.md#when-a-node-is-lost) it yet",
+            "a member does not respond, and the cluster has not [removed](../cluster.md#when-a-node-is-lost) it yet",
             "Check the store, because an unavailable store delays the removal. If the node hangs, kill it: the other nodes then take over at once."),
     REMOVED_NODE(
             WARNING,
-            "a node [was removed](cluster.md#when-a-node-is-lost) for a fault, and none has taken its place",
+            "a node [was removed](../cluster.md#when-a-node-is-lost) for a fault, and none has taken its place",
             "Correct the cause, and keep restarting the node."),
     MISSING_NODES(
             WARNING,
@@ -54,23 +54,23 @@ public enum ConditionKind {
             "Read the logs of the missing ones. If they were removed, change nodes or contact-points in parvi.node.formation."),
     UNREADY_NODE(
             WARNING,
-            "a member is [not ready](runbook.md#parvinodenotready) for requests",
+            "a member is [not ready](alerts.md#parvinodenotready) for requests",
             "Wait if the node starts or stops. Otherwise read its log."),
     FAILING_TASK(
             WARNING,
-            "a [background task](monitoring.md#background-tasks) of a node fails",
+            "a [background task](../monitoring.md#background-tasks) of a node fails",
             "Correct the cause; the task continues by itself. If it makes no progress although the store responds, take a thread dump with jstack, and restart the node."),
     BLOCKED_LOG(
             WARNING,
-            "the [output of a node is blocked](monitoring.md#a-log-that-blocks)",
+            "the [output of a node is blocked](../monitoring.md#a-log-that-blocks)",
             "Check the collector of the log."),
     DANGEROUS_CODE(
             WARNING,
-            "the code for some entity [fills a heap or does not return](cluster.md#code-that-blocks-or-fills-the-heap)",
+            "the code for some entity [fills a heap or does not return](../cluster.md#code-that-blocks-or-fills-the-heap)",
             "The log of that node has the stack of code that does not return. Restarting the node stops and quarantines it."),
     QUARANTINED_CODE(
             WARNING,
-            "the code for some entity does not run, because it [has endangered a node](cluster.md#code-that-blocks-or-fills-the-heap)",
+            "the code for some entity does not run, because it [has endangered a node](../cluster.md#code-that-blocks-or-fills-the-heap)",
             "Correct the code. It runs again after the pause, or after parvi quarantine TYPE/ID --end."),
     QUARANTINED_HISTORY(
             WARNING,
@@ -78,7 +78,7 @@ public enum ConditionKind {
             "Look at the events with parvi history TYPE/ID, and run a release whose code can apply them. If parvi verify finds damage, restore them. The next request tries again."),
     CONSUMER_FAILED(
             WARNING,
-            "a consumer [cannot handle an event](consumers.md#when-an-event-fails), so the later events of the same entity wait",
+            "a consumer [cannot handle an event](../consumers.md#when-an-event-fails), so the later events of the same entity wait",
             "Correct the cause. The event is retried automatically, or at once with parvi consumers NAME --retry TYPE/ID. Or leave it out with --skip."),
     STUCK_CONSUMER(
             WARNING,
@@ -86,31 +86,31 @@ public enum ConditionKind {
             "Look for a failing task or the risk held-feed, and for the name of the consumer in the logs. Restarting a node is safe."),
     HELD_PURGES(
             WARNING,
-            "the [purge](deletion.md#the-purge) of deleted entities waits for longer than usual, so their data is still stored",
+            "the [purge](../retention.md#the-purge) of deleted entities waits for longer than usual, so their data is still stored",
             "Let the consumer or backup that it names continue. parvi explain TYPE/ID says how to purge at once."),
     HELD_PROCESSES(
             WARNING,
-            "processes are [held](process-reference.md#held-processes)",
+            "processes are [held](../process-details.md#held-processes)",
             "parvi processes TYPE --held lists them. Correct the cause, and add --retry."),
     FAILING_STEPS(
             WARNING,
-            "a [step](processes.md#steps) or an undo has been failing for 10 s, and will be tried again",
+            "a [step](../processes.md#steps) or an undo has been failing for 10 s, or has asked for pauses for ten minutes, and will be tried again",
             "Check the system that the step calls. The processes continue by themselves when it is back."),
     HANGING_STEPS(
             WARNING,
-            "attempts of a step [ignore their time limit](limits.md#attempts-that-hang)",
+            "attempts of a step [ignore their time limit](../process-details.md#rate-limits)",
             "Give the step's connections a time limit for reads. These attempts count for atOnce, and keep their threads, until their connections close or the node is restarted."),
     FULL_LIMIT(
             WARNING,
-            "a step has waited for a [limit](limits.md) for ten minutes",
+            "a step has waited for a [limit](../process-details.md#rate-limits) for ten minutes",
             "Check with parvi limits whether the limit is paused. If all places are taken and few steps start, the other system is slow or hangs. Otherwise raise the limit, as far as the other system allows."),
     UNSETTLED_EFFECTS(
             WARNING,
-            "a process has left [effects that it has neither accepted nor undone](process-reference.md#unsettled-effects)",
+            "a process has left [effects that it has neither accepted nor undone](../process-details.md#unsettled-effects)",
             "parvi processes TYPE/ID shows the key of each effect. Look it up in the other system, and take the effect back there if it should not stand. For a signal, undo what its sender has done. Then run parvi processes TYPE/ID --settle."),
     FAILING_ALARMS(
             WARNING,
-            "[alarms keep failing](twins.md#when-an-alarm-fails)",
+            "[alarms keep failing](../entities.md#an-alarm)",
             "Correct the cause; if alarm throws, the node of the entity logs the exception. Each alarm is tried again within a minute."),
     TWO_OWNERS(
             WARNING,
@@ -150,15 +150,15 @@ public enum ConditionKind {
             "A refused write means that another node had written: check which node was removed at that time. Other failures come from the store."),
     COMMAND_LATE(
             WARNING,
-            "*in `parvi explain`:* a [scheduled command](consumers.md#commands-at-a-time) has had no outcome for more than 10 s",
-            "It waits for the earlier events, and is repeated until it has one. Look at its receiver with parvi explain, and at the consumer with parvi consumers."),
+            "a [scheduled command](../consumers.md#commands-at-a-time) has been failing for 15 s, or in `parvi explain` has had no outcome for 10 s",
+            "It is repeated until it has an outcome, at least every five minutes. parvi explain TYPE/ID names its receiver, and the log has the reason."),
     CONSUMER_BEHIND(
             NOTICE,
             "an event has been waiting for a consumer for a minute, or in `parvi explain` for 10 s",
             "A consumer that is new or was reset catches up by itself. If events are stored faster than it handles them, make its code faster, or give it more workers."),
     PAUSED_CONSUMERS(
             NOTICE,
-            "a restored store [waits to be resumed](restore.md#the-pause), or no node runs [consumers](consumers.md#pause)",
+            "a restored store [waits to be resumed](../restore.md#the-pause), or no node runs [consumers](../consumers.md#pause)",
             "End the pause when its purpose is fulfilled."),
     UNLISTED_PROCESSES(
             NOTICE,
@@ -196,7 +196,7 @@ public enum ConditionKind {
     }
 
     /** Returns when the condition holds, as a clause in Markdown. */
-    String meaning() {
+    public String meaning() {
         return meaning;
     }
 

@@ -67,7 +67,7 @@ public record RpcStatus(Status status) {
     }
 
     /** Retry policies repeat {@code UNAVAILABLE}, also without a key, so it is only for requests that have stored nothing. */
-    static Code codeOf(ProblemKind kind) {
+    public static Code codeOf(ProblemKind kind) {
         return switch (kind) {
             case MALFORMED_REQUEST,
                     INVALID_PATH,

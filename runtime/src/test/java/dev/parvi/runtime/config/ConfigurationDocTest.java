@@ -17,7 +17,7 @@ class ConfigurationDocTest {
     private static final Pattern KEY = Pattern.compile(
             "(?<![\\w.])parvi\\.(node|http|security|metrics|persistence|backup|sharding|kafka|pekko-journal)(\\.[a-z0-9-]*[a-z0-9])+");
 
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "settings.md");
     private static final Path ADVANCED_PAGE = PAGE.resolveSibling("advanced-settings.md");
     private static final String BEGIN = "<!-- generated from reference.conf by ConfigurationDocTest -->\n\n";
     private static final String END = "\n<!-- end -->";
