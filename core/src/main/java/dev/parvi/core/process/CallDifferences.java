@@ -5,14 +5,17 @@ import dev.parvi.protobuf.ProcessCall;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares a recorded call with its repetition, in what is not part of its identity. {@link ChangedWaits} compares the times of waits. */
+/**
+ * Compares a recorded call with its repetition in a replay. The replay has found the call by its kind, name and digest, and this class compares the
+ * rest, such as the number of compensations. {@link ChangedWaits} compares the times of waits.
+ */
 final class CallDifferences {
     private CallDifferences() {}
 
     /**
      * Returns how the code differs, or an empty string.
      *
-     * @param wasForced whether the call may follow another one than it did
+     * @param wasForced whether an operator has forced the code, so that the call may follow a different call than in the journal
      */
     static String describe(ProcessCall recorded, ProcessCall.Builder asked, boolean wasForced) {
 
@@ -28,8 +31,9 @@ final class CallDifferences {
     }
 
     /**
-     * For a call without {@code registered}, compares the totals of compensations. These also grow between two calls if a release in between has
-     * added a compensation above both.
+     * Returns a warning if the code may lack a compensation before a call that was stored without {@code registered}. Such a call has only the total
+     * of compensations, which is compared with the total at the previous call. The total also grows between two calls if a release in the meantime
+     * has added a compensation above both, so the difference is no proof.
      */
     static Optional<String> doubt(List<ProcessCall> calls, ProcessCall recorded, ProcessCall.Builder asked) {
         if (recorded.getKind() == ProcessCall.Kind.MARKER) return Optional.empty();
@@ -47,7 +51,7 @@ final class CallDifferences {
         return "a compensation that was registered just before or with " + Calls.describe(call);
     }
 
-    /** Returns the record as the code has it, with its outcome. */
+    /** Returns the recorded call, changed to match the code. It keeps its outcome. */
     static ProcessCall.Builder accept(ProcessCall recorded, ProcessCall.Builder asked) {
         var call = recorded.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations());
         if (asked.getCompensations() < recorded.getCompensations())

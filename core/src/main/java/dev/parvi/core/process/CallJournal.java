@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A new effect begins only in the mode {@code LIVE}, and only after all recorded calls, unless an operator has forced the code.
  *   <li>A command gets a key only if it may be sent.
  *   <li>The function fails once, and its compensations begin after that.
- *   <li>A run ends only after its unsettled effects are marked. Its last write has no data, and so must have no marked call.
+ *   <li>A run ends only after its unsettled effects are marked. Its last write stores calls without their data, so that write must not contain a
+ *       marked call.
  *   <li>Nothing is written after the end of the turn.
  *   <li>Groups of calls are not nested.
  * </ol>
@@ -78,10 +79,10 @@ final class CallJournal {
     private final Map<String, Boolean> markers = new HashMap<>();
     private final CustomStatus status = new CustomStatus();
 
-    /** The calls of the function, or of all compensations, for the limits of a run. */
+    /** Counts the calls of the function, or of all compensations together. The limits of a run apply to this count. */
     private final Usage passed = new Usage();
 
-    /** The calls that have ended in this turn, for its length. */
+    /** Counts the calls that have ended in this turn. The count decides when the turn is full. */
     private final Usage added = new Usage();
 
     private Stage stage = Stage.FUNCTION;
@@ -201,7 +202,7 @@ final class CallJournal {
         stage = later;
     }
 
-    /** A fan-out is one call, so a cancellation does not end its visits. */
+    /** Returns what the running code may do. A fan-out counts as one call, so a cancellation does not end it between two visits. */
     private Mode mode() {
         if (hasFailed() || isAbandoned() || isInAbandonedUndo()) return Mode.CLOSED;
         return isCancelled() && !isVisiting() ? Mode.CANCELLED : Mode.LIVE;
@@ -231,7 +232,8 @@ final class CallJournal {
     ProcessCall repeat(ProcessCall.Builder asked) {
         var call = list().find(asked.build());
         if (call == null) return null;
-        // Later turns accept any order in an abandoned part, and the first must register the same compensations.
+        // Later turns accept any order of calls in an abandoned part. This turn must accept it too, so that all turns
+        // register the same compensations.
         if (!start.wasForced() && !isAbandoned() && ProcessEngine.of(state).hasJournal() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
@@ -273,17 +275,23 @@ final class CallJournal {
                 + call.getRejection().getSerializedSize());
     }
 
-    /** Returns whether a wait is only for the end of steps, and so part of their calls. */
+    /** Returns whether a wait only waits until steps have ended. Such a wait counts as part of those steps, not as a call of its own. */
     static boolean isJoin(ProcessCallOrBuilder call) {
         return call.hasJoin() && call.getJoin().getMode() == ProcessJoin.Mode.ALL;
     }
 
-    /** Throws unless a new call may take effect, or a new wait may begin. Nothing interrupts the wait for a process that was started. */
+    /**
+     * Throws unless a new call may take effect, or a new wait may begin. The wait for a started child may begin, even after a cancellation or
+     * at the limit of calls.
+     */
     void begin(ProcessCall.Builder call) {
         begin(call, isJoin(call));
     }
 
-    /** Throws unless a new query or list may be read. Forced code reads after a cancellation too, to get to the recorded calls and their compensations. */
+    /**
+     * Throws unless a new query or list may be read. Forced code may need a new query to reach the recorded calls and register their compensations,
+     * so it may read even after a cancellation.
+     */
     void beginRead(ProcessCall.Builder call) {
         begin(call, mode() == Mode.CANCELLED && (lacksCallsOfFunction() || Cancellation.allowsReads(state)));
     }
@@ -318,7 +326,7 @@ final class CallJournal {
         return mode() != Mode.CLOSED && !effects.isRehearsal();
     }
 
-    /** Returns whether the function sees a cancellation. It does not reach code that takes effects back. */
+    /** Returns whether the function sees a cancellation. Compensations and the undo of a child never see it. */
     boolean isCancelled() {
         return !isCompensating() && Cancellation.isSeen(state);
     }
@@ -335,7 +343,10 @@ final class CallJournal {
         return state.getInterventionsList().stream().anyMatch(each -> each.hasUndoOf() && each.getUndoOf() == place);
     }
 
-    /** Ends an abandoned undo after its last recorded call. Repaired code would go on, and take the later calls of the function for its own. */
+    /**
+     * Ends an abandoned undo after its last recorded call. A release may have repaired the undo since. It would then go on, and mistake the later
+     * recorded calls of the function for its own.
+     */
     void endAbandonedUndo() {
         if (code.undoOf.isEmpty()) return;
         var next = calls.firstUnmet();
@@ -371,7 +382,7 @@ final class CallJournal {
         return state.getInterventionsList().stream().anyMatch(each -> each.hasPart() && each.getPart() == part());
     }
 
-    /** Returns whether earlier code may have passed the place at which the function is. */
+    /** Returns whether an earlier turn, perhaps with other code, may have passed the place that the function has reached. */
     private boolean isReplaying() {
         if (calls.firstUnmet() != null || mode() == Mode.CLOSED || state.hasWait()) return true;
         // The earlier form has no record of a cancelled wait, which may follow this place.
@@ -380,7 +391,7 @@ final class CallJournal {
         return assumesWait;
     }
 
-    /** Returns the answer to a marker, and records it. */
+    /** Implements {@code process.isAfter}. Returns false if the process has passed this place without the marker. Otherwise it records the marker. */
     boolean isAfter(String change) {
         return isAfter(Kind.MARKER, change, false);
     }
@@ -401,7 +412,11 @@ final class CallJournal {
         return mode() == Mode.CLOSED || stage == Stage.FUNCTION_BEFORE_CANCELLED_WAIT;
     }
 
-    /** @param what the call that the code makes in place of a recorded one, if any */
+    /**
+     * Throws if the replay has not met all recorded calls, unless an operator forces the code.
+     *
+     * @param what describes the call that the code makes instead of the recorded call, or is empty
+     */
     void requireMet(String what) {
         var missing = list().firstUnmet();
         if (missing == null || start.isForced()) return;
@@ -457,7 +472,10 @@ final class CallJournal {
         return ProcessEngine.of(state).hasJournal() ? guard.guarded(() -> write(write)) : 0;
     }
 
-    /** Begins to store the changes so far. The commands that follow wait for that, so the function sleeps once for both. */
+    /**
+     * Begins to store the changes so far. The commands that follow are sent when this write is stored, so the function blocks only once for the write
+     * and the commands.
+     */
     void beginStore() {
         guard.requireRunning();
         guard.guarded(() -> {
@@ -474,7 +492,8 @@ final class CallJournal {
         require(stage != Stage.OVER, "a write follows the end of the turn");
         require(!write.hasEnd() && !write.hasRun() || stage == Stage.SETTLEMENT, "a run ends without its settlement");
         var endsTurn = write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET;
-        // A force ends with a hold too, and the next attempt must not find the same difference again.
+        // A hold for another reason also ends a force. The next attempt is not forced, so the calls that the code has
+        // left out become optional now. Otherwise that attempt would find the same difference again.
         if (endsTurn
                 || write.getRecord().hasHold() && write.getRecord().getHold().getReason() != HoldReason.CODE_DIFFERS)
             excuseIfForced();
@@ -489,7 +508,7 @@ final class CallJournal {
         if (endsTurn) moveTo(Stage.OVER);
         if (write.hasWait() && calls.all().stream().anyMatch(Tasks::isPendingStep))
             write.getWaitBuilder().setHasTasks(true);
-        // A replay that is held early has only got to an earlier status.
+        // A replay that is held before the last recorded call has an outdated status, which must not be stored.
         if (calls.firstUnmet() == null) status.addIfChanged(write.getRecordBuilder());
         return write;
     }
@@ -525,7 +544,10 @@ final class CallJournal {
             throw guard.stop(Stop.Kind.TURN, null);
     }
 
-    /** Returns a wait that is over. Otherwise it ends the turn, and the entity records the call when it resumes the process. */
+    /**
+     * Returns the recorded call of a wait that is over. If the wait is not over, this ends the turn, and the entity records the call when it resumes
+     * the process.
+     */
     ProcessCall repeatOrAwait(ProcessCall.Builder call, ProcessWait.Builder wait) {
         var over = repeat(call);
         if (over != null) return over;
@@ -590,7 +612,10 @@ final class CallJournal {
         order = Order.FIXED;
     }
 
-    /** Returns the visits of an open fan-out that forced code has not reached. It may still do so, and must then send them with the same keys. */
+    /**
+     * Returns the visits of an open fan-out that forced code has not reached. The code may still reach that fan-out, and must then send the commands
+     * of these visits with the same keys.
+     */
     List<ProcessCall> postponedVisits() {
         return start.wasForced() && calls.outstanding().anyMatch(ProcessCall::hasFanOut)
                 ? visits.outstanding().toList()
@@ -663,7 +688,10 @@ final class CallJournal {
         return compensations.next();
     }
 
-    /** Accepts that an abandoned part lacks recorded calls, if the operator has seen that. Otherwise another compensation may have taken its number. */
+    /**
+     * Accepts that an abandoned part lacks recorded calls, but only if the hold has shown that to the operator. A part is identified only by its
+     * number, so after a release the abandoned number could belong to another compensation.
+     */
     void excusePart() {
         if (lacksCalls()
                 && state.getInterventionsList().stream()
@@ -680,7 +708,7 @@ final class CallJournal {
         return part() == 0 ? !call.getCompensates() : call.getPart() <= part() || !compensations.hasNext();
     }
 
-    /** Notes the calls that an operator can try again if this failure ends a compensation. */
+    /** Notes from which calls a failure has come, and returns the failure. If it ends a compensation, an operator can try these calls again. */
     <T extends Throwable> T blame(T failure, List<Integer> places) {
         if (!isVisiting())
             sources.computeIfAbsent(failure, first -> new ArrayList<>()).addAll(places);

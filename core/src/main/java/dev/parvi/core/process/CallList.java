@@ -30,7 +30,7 @@ final class CallList {
     private int stored;
     private @Nullable List<ProcessCall> pending;
 
-    /** The time of a wait is compared afterwards, because the earlier form lacks it. */
+    /** The fields by which a replay finds a recorded call. The earlier form does not record the time of a wait, so that time is compared separately. */
     private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
         Identity(ProcessCall call) {
             this(
@@ -66,7 +66,7 @@ final class CallList {
         return list;
     }
 
-    /** Returns the first call that has asked for the same and is not met yet, or null. */
+    /** Returns the first recorded call with the same identity that the replay has not met yet, or null. */
     @Nullable
     ProcessCall find(ProcessCall asked) {
         var same = places.get(new Identity(asked));
@@ -130,7 +130,7 @@ final class CallList {
         }
     }
 
-    /** Returns the tasks that a wait must still end. A replay asks after each compensation. */
+    /** Returns the tasks that a wait must still end. A replay calls this after each compensation, so the result is cached. */
     List<ProcessCall> pending() {
         if (pending == null) pending = Tasks.pending(calls).toList();
         return pending;

@@ -29,10 +29,13 @@ final class Captures {
 
     private Captures() {}
 
-    /** Returns a digest of the lambda's class, followed by a digest of its immutable values. Only the same JVM can compare it. */
+    /**
+     * Returns a digest of the lambda's class, followed by a digest of its immutable values. The class name of a lambda differs between JVMs, so only
+     * digests from the same JVM can be compared.
+     */
     static ByteString plainValuesOf(Object code) {
         var own = fieldsOf(code);
-        // Parvi wraps a step without a result.
+        // Parvi wraps the code of a step without a result in a lambda of its own, so look at the wrapped code.
         if (own.size() == 1 && own.get(0) instanceof ProcessContext.Action action && isOurs(code))
             return plainValuesOf(action);
         if (!code.getClass().isSynthetic() || isOurs(code)) return ByteString.EMPTY;
@@ -48,7 +51,7 @@ final class Captures {
                 || code.getClass().getNestHost() == ProcessSteps.class;
     }
 
-    /** Returns whether the same code has other values. */
+    /** Returns whether two results of {@link #plainValuesOf} are from the same lambda, but with different values. */
     static boolean differ(ByteString recorded, ByteString now) {
         return !recorded.isEmpty() && now.startsWith(recorded.substring(0, DIGEST_BYTES)) && !now.equals(recorded);
     }
@@ -74,7 +77,10 @@ final class Captures {
         return digest(Long.toString(contents(code, DEPTH_MAX)));
     }
 
-    /** It is a sum, so it depends neither on the order of a set, nor on variables that a release adds and that are constant or empty. */
+    /**
+     * Returns a hash of the mutable contents of a value. The hash is a sum, so the order of a set does not matter. Constant or empty variables count
+     * as 0, so a release may add them.
+     */
     private static long contents(@Nullable Object value, int depth) {
         if (value == null
                 || value instanceof DurableProcess

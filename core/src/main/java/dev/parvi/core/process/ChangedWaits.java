@@ -13,12 +13,13 @@ import java.util.Locale;
 /**
  * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline.
  *
- * <p>The journal shows nothing of the code after its last call, so it cannot show that the code has put another wait in a place. The {@linkplain WaitSites site}
- * of the wait does, unless its time comes from a list, to which a release may have added an element.
+ * <p>A release may have changed the time of the wait, or put another wait in its place. The journal shows nothing of the code after its last call, so
+ * it cannot distinguish the two. The {@linkplain WaitSites site} of the wait can, unless the time comes from a list: a release may have added an
+ * element to the list, and all its waits have the same site.
  *
- * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before that call.
- * Otherwise only the names of signals and tasks remain: such a wait counts as the same unless more of its kind follow it in the code than in the journal. A sleep has no name,
- * so it holds the process.
+ * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before
+ * that call. If no such call follows, only the names of signals and tasks identify the wait. It then counts as the same unless more waits of its kind
+ * follow it in the code than in the journal. A sleep has no name, so a sleep with another time holds the process.
  */
 final class ChangedWaits {
     private static final ByteString NO_TIME = ProcessWait.newBuilder()
@@ -50,7 +51,10 @@ final class ChangedWaits {
         return !isLast || recorded.getKind() != ProcessCall.Kind.SLEEP && WaitSites.countLater(site.frames()) <= later;
     }
 
-    /** Code without a time does not expect a timeout, and code with several asks which one has come. */
+    /**
+     * Returns whether only the time differs. Both waits must have a time, because code without a time does not expect a timeout. Of several times,
+     * the same must be the earliest, because the code asks which time has come.
+     */
     private static boolean differsOnlyInTime(ProcessCall recorded, ProcessCall.Builder asked) {
         return recorded.getSite().getEarliest() == asked.getSite().getEarliest()
                 && (recorded.hasJoin()
@@ -79,7 +83,10 @@ final class ChangedWaits {
                 && call.getCompensates() == wait.getCompensates();
     }
 
-    /** Returns the end of a sentence about a wait whose digest differs. It is the same for all processes that one change concerns. */
+    /**
+     * Returns the end of a sentence about a wait whose digest differs. The text has no deadline of a single process, so it is the same for all
+     * processes that one change of the code affects.
+     */
     static String describe(ProcessCall recorded, ProcessCallOrBuilder asked) {
         var wait = "it waits for " + Calls.describe(recorded);
         if (recorded.hasJoin()) return wait + " with other tasks or another time";

@@ -9,19 +9,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The result of one replay of all recorded calls. The other tasks of its state share it, so that they need neither a load nor such a replay.
+ * The result of a replay that has checked the code against all recorded calls. Other tasks of the process share the result while its state is
+ * unchanged, so they neither load the state nor repeat the check.
  *
- * @param policies by the places of the steps that the code has got to
- * @param trace the trace that the event of the start continues
+ * @param policies the retry policies of the pending steps that the replay has reached, by their places
+ * @param trace the trace that the event in {@code start} continues
  */
 record CheckedTasks(TurnRunner.Start start, Map<Integer, Retry> policies, String trace) {
-    /** Returns whether the function has done nothing since. */
+    /** Returns whether the function has stored nothing since this replay. */
     boolean isCurrent(ProcessProgress process) {
         return process.getTurn() == start.state().getTurn()
                 && process.getRecords() == start.state().getRecords();
     }
 
-    /** Returns the result with a new claim, unless that step has changed since, or belongs to another trace. */
+    /** Returns a copy in which a step has this claim. Returns nothing if the step has changed since the replay, or belongs to another trace. */
     Optional<CheckedTasks> with(ProcessCall listed, ProcessClaim claim) {
         var place = listed.getPlace();
         if (!policies.containsKey(place)) return Optional.empty();

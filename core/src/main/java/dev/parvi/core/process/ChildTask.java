@@ -16,14 +16,14 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
     private final CompletableFuture<T> result;
     private final @Nullable Predicate<T> undo;
 
-    /** The commands of an undo that has begun must not be sent again by the compensations. */
+    /** Whether the undo has made a call. The compensations then skip this undo, because they would send its commands a second time. */
     private boolean hasUndoBegun;
 
     private boolean isUndone;
 
     /**
      * @param end waits for the child, completes its future, and returns its outcome
-     * @param undo returns whether it has left no effect
+     * @param undo undoes the child's result, and returns whether no effect of the child remains
      */
     ChildTask(
             TurnRunner.Scope scope,

@@ -53,7 +53,7 @@ final class ClassCalls {
         return READ.get(type);
     }
 
-    /** A class that was generated at run time has no file, and no waits of its own. */
+    /** Reads the class file. A class that was generated at run time has no file, but no waits of its own either, so it gets no calls. */
     private ClassCalls(Class<?> type) {
         try (var file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (file == null) return;
@@ -80,7 +80,10 @@ final class ClassCalls {
         return variables;
     }
 
-    /** Follows the operand stack as if no branch were taken. Other instructions leave operands behind, which lie below the arguments of later calls. */
+    /**
+     * Returns the calls of a method with their arguments. It simulates the operand stack as if no branch were taken. Instructions that it ignores
+     * leave their operands on the stack. That does no harm, because those operands lie below the arguments of later calls.
+     */
     private static List<Invocation> invocationsIn(CodeModel code, Map<Integer, Expression> variables) {
         var invocations = new ArrayList<Invocation>();
         var stack = new ArrayDeque<Expression>();

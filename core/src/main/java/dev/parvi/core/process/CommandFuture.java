@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The outcome of a command, or what the function derives from it. It knows whether the function has looked at a failure. Not thread-safe. */
+/** The outcome of a command, or what the function derives from it. It records whether the function has read a failure. Not thread-safe. */
 final class CommandFuture<T> extends CompletableFuture<T> {
     private final Consumer<CompletableFuture<?>> onWait;
     private final List<CommandFuture<?>> derived = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Repeats a command of a process until it has an outcome. */
 final class CommandRetries {
-    /** The process is then held, and so retried without a thread. */
+    /** How long a command is repeated. After this time the process is held, and a held process waits for its retry without occupying a thread. */
     private static final Duration REPEATED_FOR = Duration.ofSeconds(50);
 
     private static final NotServing BEHIND = new NotServing("the owner lacks an event");
@@ -28,7 +28,7 @@ final class CommandRetries {
         return ask(host, command, Long.MIN_VALUE);
     }
 
-    /** Also repeats a query whose reply is from before this revision. */
+    /** Like {@link #ask(TurnHost, EntityCommand)}, but also repeats a query whose reply has a revision below {@code revisionMin}. */
     static CompletableFuture<CommandOutcome> ask(TurnHost host, EntityCommand command, long revisionMin) {
         return ask(host, command, revisionMin, 1, host.tick().after(REPEATED_FOR));
     }
@@ -57,8 +57,9 @@ final class CommandRetries {
     }
 
     /**
-     * A commit whose outcome was unknown can land after the next load of its process. The owner notices that only when its next append is fenced, and
-     * nothing else may ever ask for one. An empty report is an append without a meaning.
+     * Makes the owner of a process load it again if the owner lacks an event. A commit with an unknown outcome can land after the owner has loaded
+     * the process. The owner notices that only when its next append is fenced, and no other command may ever cause an append. So this method sends an
+     * empty report, which causes an append and has no other meaning.
      */
     private static void forceLoad(TurnHost host, EntityCommand query) {
         var unused = ask(host, Calls.own(query.type(), query.id(), ".Report", ProcessReported.getDefaultInstance()));

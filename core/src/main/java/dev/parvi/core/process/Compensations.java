@@ -32,10 +32,13 @@ final class Compensations {
     private int total;
     private boolean isStoppedBetweenWaits;
 
-    /** Counts only {@code onFailure}. An undo belongs to its call, and replaces no other compensation. */
+    /**
+     * The number of compensations from {@code onFailure}. An undo is not counted, because it belongs to its call and cannot replace another
+     * compensation.
+     */
     private int explicit;
 
-    /** The numbers at one call, or at all calls of a group. */
+    /** The numbers of registered compensations at one call, or at all calls of a group. */
     static final class Position {
         final int total;
         final int sinceLastCall;
@@ -110,7 +113,7 @@ final class Compensations {
         last = next;
     }
 
-    /** The wait for the end of a step is part of that step. */
+    /** Returns whether a call is a wait. Waiting for the end of a step does not count, because it is part of that step. */
     static boolean isWait(ProcessCallOrBuilder call) {
         return switch (call.getKind()) {
             case SLEEP, SIGNAL, PROCESS, TASKS -> !CallJournal.isJoin(call);
@@ -118,14 +121,16 @@ final class Compensations {
         };
     }
 
-    /** Notes where the function has stopped. The last call counts. */
+    /** Notes whether the function has stopped between two waits instead of at a wait. A later call of this method replaces the value. */
     void onStop(boolean isBetweenWaits) {
         isStoppedBetweenWaits = isBetweenWaits;
     }
 
     /**
-     * Returns the effects since the last wait that nothing takes back, if a bug, an operator or a cancellation has stopped the function after them.
-     * Authors expect an end only at a wait: the last deposit of a transfer has no compensation, even if a mail follows it. If the function has had no effect since a signal, the result is that signal.
+     * Returns the places of the effects since the last wait that no compensation takes back, if a bug, an operator or a cancellation has stopped the
+     * function after them. Authors expect a function to be stopped only at a wait. For example, they give the last deposit of a transfer no
+     * compensation, even if a mail follows it. If the last wait has taken a signal and no effect has followed, the result is the place of that
+     * signal.
      */
     List<Integer> uncovered(List<ProcessCall> calls) {
         var places = new ArrayList<Integer>();
@@ -153,7 +158,7 @@ final class Compensations {
         return places;
     }
 
-    /** Compares the journal with a function that has failed. */
+    /** Returns the recorded compensations that a failed function has not registered. There are none unless an operator has overridden a difference. */
     Dropped dropped(List<ProcessCall> calls, ProcessFailure failure) {
         var dropped = new Dropped(new ArrayList<>(), new ArrayList<>());
         if (!isOverridden) return dropped;
@@ -171,8 +176,8 @@ final class Compensations {
                         + (previous == null ? "the start" : Calls.describe(previous)) + " and " + Calls.describe(call));
             previous = call;
         }
-        // Only the totals show a compensation after the last call, one that a release has added later, and any of a
-        // call without the field registered.
+        // The loop misses a compensation after the last call, a compensation that a release has added later, and the
+        // compensations of a call without the field registered. Only the totals show that these are dropped.
         while (dropped.undos.size() + dropped.others.size() < shortfall) dropped.others.add("a dropped compensation");
         return dropped;
     }

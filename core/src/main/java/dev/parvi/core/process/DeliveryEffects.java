@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs a turn in the earlier form, as the delivery of its event. The logs of that delivery may have a part of the turn, so the commands,
- * their order and the end of the turn must stay as they are.
+ * Runs a turn in the earlier form, as the delivery of its event. An earlier attempt of that delivery may have stored a part of the turn in its logs,
+ * and this attempt must match that part. So do not change the commands, their order or the end of the turn.
  */
 final class DeliveryEffects implements TurnEffects {
     private static final int BYTES_USUAL = 64 << 10;
@@ -38,7 +38,7 @@ final class DeliveryEffects implements TurnEffects {
     private final TurnRunner.Start start;
     private final DeliveryContext context;
 
-    /** Only the delivery has the record of a fan-out under way. */
+    /** Whether the turn has begun a fan-out. Only the delivery has the record of a fan-out under way, so the turn then cannot be handed over. */
     private boolean hasVisited;
 
     /** The number of records with which an abandoned turn is written to the journal, or -1. */
@@ -148,7 +148,10 @@ final class DeliveryEffects implements TurnEffects {
         return context.isAfter(marker);
     }
 
-    /** Operators can act only on a hold in the journal. The delivery withholds the end of the turn if the code has not repeated all its effects. */
+    /**
+     * Operators can act only on a hold that is in the journal. So a failing turn ends if it can, and the next turn meets the failure with a journal.
+     * If the code has not repeated all recorded effects of the delivery, the delivery withholds that end.
+     */
     @Override
     public boolean handsOver(Throwable failure) {
         var reason = Withheld.reasonOf(failure);
@@ -159,7 +162,7 @@ final class DeliveryEffects implements TurnEffects {
                 && reason != HoldReason.LIMIT_REACHED;
     }
 
-    /** Code that differs has not repeated all effects of the turn, so the journal would lack some. */
+    /** A turn whose code differs cannot be abandoned. That code has not repeated all effects of the turn, so the journal would lack some of them. */
     @Override
     public boolean beginAbandonment(Throwable failure) {
         var host = start.host();

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * What {@link ClassCalls} finds out about a value in the code of a process.
  *
  * @param name its outermost constant, field or call
- * @param hash covers all its constants, fields and calls, also those that have set its variables
+ * @param hash a hash of all its constants, fields and calls, including those that were assigned to its variables
  * @param signals the constants of signals in it
  * @param parameters the parameters of its method from which it follows, counted from the last one
  * @param isElement whether it follows from an element of a collection or array
@@ -42,7 +42,10 @@ record Expression(String name, int hash, Set<String> signals, Set<Integer> param
         return new Expression(name, hash, signals, parameters, true);
     }
 
-    /** Returns this array with another element. Among the arguments of {@code first}, only the times are followed to their sources. */
+    /**
+     * Returns this array with an added element. The array may be the arguments of {@code first}, and there only the source of a time matters. So only
+     * an element from {@code until} passes on its {@code parameters} and {@code isElement}.
+     */
     Expression withElement(Expression element) {
         var all = of("", List.of(this, element));
         return element.name.equals("until") ? all : new Expression("", all.hash, all.signals, parameters, isElement);

@@ -95,7 +95,10 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         return random;
     }
 
-    /** The record is stored before any later effect. So a secret that a crash loses has never left the function. */
+    /**
+     * The secret is not stored at once, but before the next effect. If a crash loses the secret, no effect has used it, and the replay may draw
+     * another.
+     */
     @Override
     public Secret secret(String name) {
         enterInOrder();
@@ -121,7 +124,10 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         return commands.ask(command, false);
     }
 
-    /** The reply is not recorded. The step waits here, because the host decides when its thread runs. */
+    /**
+     * Sends a query from the code of a step, and does not record the reply. The host decides when the thread of a step runs, so this method waits
+     * through the host and returns a completed future.
+     */
     private CompletableFuture<CommandOutcome> askInStep(EntityCommand query) {
         var host = scope.start().host();
         if (ProcessCommands.canErase(query)) progress().onReadErasable();

@@ -36,7 +36,9 @@ final class FunctionGuard {
         this.host = host;
     }
 
-    /** Lets the current thread run the function or a compensation. If it does not return, another thread gets the failure. */
+    /**
+     * Lets the current thread run the function or a compensation. If that code does not return, {@code onEndless} gets the failure on another thread.
+     */
     synchronized void begin(Consumer<Throwable> onEndless) {
         thread = Thread.currentThread();
         stop = null;
@@ -44,7 +46,10 @@ final class FunctionGuard {
         cancelCheck = host.after(CHECKED_EVERY, () -> check(onEndless));
     }
 
-    /** Counts checks instead of time, so that a frozen node does not take its pause for an endless loop. */
+    /**
+     * Gives up the thread of a function that has made no call for too long. It counts checks instead of measuring time, because otherwise the pause
+     * of a frozen node would look like an endless loop.
+     */
     private synchronized void check(Consumer<Throwable> onEndless) {
         if (thread == null) return;
         if (waits > 0 || ++idleChecks <= IDLE_CHECKS_MAX) {
@@ -89,7 +94,7 @@ final class FunctionGuard {
         }
     }
 
-    /** Each error is a new one, because try-with-resources cannot add an error to itself. */
+    /** Throws if the function is stopped. It throws a new error each time, because try-with-resources cannot add an error to itself as suppressed. */
     synchronized void requireRunning() {
         if (stop != null) throw new Stop(stop.kind, stop.getCause());
     }
@@ -113,7 +118,9 @@ final class FunctionGuard {
         return taken;
     }
 
-    /** The first stop counts, unless a later one has a failure. */
+    /**
+     * Stops the function, and returns the error to throw. The first stop counts, except that a stop with a failure replaces the plain end of a turn.
+     */
     synchronized Stop stop(Stop.Kind kind, @Nullable Throwable cause) {
         if (dismissed.contains(Thread.currentThread())) return new Stop(Stop.Kind.LOST, null);
         if (stop == null || stop.kind == Stop.Kind.TURN && cause != null) stop = new Stop(kind, cause);
@@ -132,7 +139,10 @@ final class FunctionGuard {
         return hold(new Withheld(HoldReason.CODE_DIFFERS, "the code differs from the journal: " + how));
     }
 
-    /** Does work of Parvi, which may block. Its failure must not reach the function, which would take another path than in a replay. */
+    /**
+     * Runs work of Parvi, which may block without counting as an endless function. A failure of the work holds the process. If the function could
+     * catch the failure, it would take a path that a replay does not take.
+     */
     <T> T guarded(Supplier<T> work) {
         countWait(1);
         try {

@@ -6,7 +6,11 @@ import dev.parvi.protobuf.HoldReason;
 public final class HoldAdvice {
     private HoldAdvice() {}
 
-    /** @param process its id with the type */
+    /**
+     * Returns the advice for a hold with this reason.
+     *
+     * @param process the process, as TYPE/ID
+     */
     public static String of(HoldReason reason, String process) {
         var command = "parvi processes " + process;
         return switch (reason) {

@@ -37,7 +37,10 @@ class JournalEffects implements TurnEffects {
     private final boolean isRehearsal;
     private int records;
 
-    /** The last write, which a command may follow without a wait of the function. It has the place of its last event, or {@link #LOST}. */
+    /**
+     * Completes with the place of the last write's last event, or with {@link #LOST}. Commands are chained to this future, so the function need not
+     * wait for the write before it sends them.
+     */
     private CompletableFuture<Long> stored = CompletableFuture.completedFuture(0L);
 
     JournalEffects(TurnRunner.Start start, Activity activity, boolean isRehearsal) {
@@ -48,7 +51,7 @@ class JournalEffects implements TurnEffects {
         this.records = start.state().getRecords();
     }
 
-    /** Continues after records that the state of the turn lacks. */
+    /** Sets the number of stored records, for a turn whose state lacks some of them. */
     JournalEffects from(int stored) {
         records = stored;
         return this;
@@ -61,7 +64,7 @@ class JournalEffects implements TurnEffects {
         return awaitWrite();
     }
 
-    /** Divides a large record. Its calls stay in their order, so a command is never stored before an answer from which it follows. */
+    /** Splits a large record into several writes. The calls stay in their order, so a command is never stored before an answer that it depends on. */
     @Override
     public void beginWrite(ProcessWrite.Builder write) {
         var whole = write.getRecord();
@@ -97,7 +100,7 @@ class JournalEffects implements TurnEffects {
         store(write.setRecord(record.addAllIds(whole.getIdsList())));
     }
 
-    /** The retries of a held process store nothing while they get no further. */
+    /** Returns whether a record only repeats the stored hold. Such a record is not written, so retries that get no further add no events. */
     private boolean isKnownHold(ProcessRecord record) {
         return records == start.state().getRecords()
                 && record.hasHold()
@@ -107,7 +110,10 @@ class JournalEffects implements TurnEffects {
                 && !record.hasCustomStatus();
     }
 
-    /** A write whose answer was lost is rejected like the write of a second runner. The worker then continues from the stored state. */
+    /**
+     * Sends one write to the entity, after the previous write is stored. If the answer is lost, the entity rejects the repeated write as it would
+     * reject the write of a second runner. This runner then stops, and the worker continues from the stored state.
+     */
     private void store(ProcessWrite.Builder write) {
         awaitWrite();
         if (host.isEnding()) throw new Stop(Stop.Kind.LOST, null);
@@ -162,7 +168,10 @@ class JournalEffects implements TurnEffects {
         });
     }
 
-    /** An expired key only means that the command is late, unless its outcome was removed. */
+    /**
+     * Sends a command until it has an outcome. If its key has expired, the command is usually only late, and is sent again. But if it was handled and
+     * its outcome was removed, the process is held.
+     */
     private CompletableFuture<CommandOutcome> ask(EntityCommand command, ProcessCall call) {
         return CommandRetries.ask(host, command).thenCompose(outcome -> {
             if (ErasedReply.in(outcome).isPresent() && call.getChosenKey().isEmpty())

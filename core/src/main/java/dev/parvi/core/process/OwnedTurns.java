@@ -17,11 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Runs the turns of one process type on the node that owns their entities. What it leaves out or fails at, the worker takes over. Thread-safe. */
+/**
+ * Runs the turns of one process type on the node that owns their entities. The worker takes over each turn that this class leaves out or that fails
+ * here. Thread-safe.
+ */
 public final class OwnedTurns {
     private static final int QUICK_MAX = 64;
 
-    /** A turn that takes longer waits for something that hangs, and makes room for the others. */
+    /**
+     * A turn that takes longer than this probably waits for something that hangs. It then no longer counts toward {@code QUICK_MAX}, so another turn
+     * can start.
+     */
     private static final Duration QUICK = Duration.ofSeconds(5);
 
     private static final int THREADS_MAX = 256;
@@ -36,7 +42,7 @@ public final class OwnedTurns {
 
     private final Line usual = new Line();
 
-    /** A signal or a cancellation does not wait for the backlog. */
+    /** The turns that a signal or a cancellation begins. They have their own line, so that they do not wait behind the backlog of other turns. */
     private final Line urgent = new Line();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -56,7 +62,7 @@ public final class OwnedTurns {
     }
 
     /**
-     * Takes an event that this node has stored. Returns whether the worker has something to do for it soon.
+     * Queues a turn if an event that this node has stored begins one. Returns whether the worker has something to do for it soon.
      *
      * @param state may include later signals and cancellations, which a turn does not act on
      * @param isAhead whether the state includes later events, which may never be stored
@@ -64,7 +70,8 @@ public final class OwnedTurns {
     public boolean onStored(Logs.Entry entry, ProcessState state, boolean isAhead) {
         var event = StoredCalls.eventIn(entry);
         if (!ProcessEvents.beginsTurn(event)) return ProcessEvents.isUrgentForWorker(event);
-        // The worker may have begun this turn already. Its open call must not be made before its record is stored.
+        // The worker may have begun this turn already, and the state may then have an open call whose record is not
+        // stored yet. That call must not be made before its record is stored, so the turn is left to the worker.
         if (isAhead && state.getCallsList().stream().anyMatch(call -> Calls.isOpen(call) && !call.hasTask()))
             return true;
         // Likewise, the function must not see a cancellation that may never be stored.

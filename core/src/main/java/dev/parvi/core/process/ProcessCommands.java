@@ -180,14 +180,20 @@ final class ProcessCommands {
                 || asked.call.hasValue() && asked.awaitsEnd == (asked.call.getKind() == Kind.PROCESS);
     }
 
-    /** After a restore, the function may fail elsewhere. Its compensations must then not get the names of its other commands. */
+    /**
+     * Returns what distinguishes the cause keys of compensations from the cause keys of the function. After a restore, the function may fail at
+     * another call. With one numbering for both, a compensation could then get the key that a command of the function had before.
+     */
     private String partName() {
         return journal.isCompensating() && !scope.keys().areEarlier() ? "/compensation" : "";
     }
 
-    /** The events of the receiver are named by the process, so they get the same keys if a restore loses it and it is started again. */
+    /**
+     * Gives a command its cause key, from which the keys of the receiver's events follow. The cause key derives from the name of the process. So if a
+     * restore loses the process and it is started again, those events get the same keys.
+     */
     EntityCommand named(EntityCommand command, String within, Map<String, Integer> numbers, String suffix) {
-        // After a force, the number may belong to a command of the earlier code.
+        // After a force, the next number may already belong to a command of the earlier code, so none is used.
         if (command.method().isQuery() || scope.start().wasForced()) return command;
         var number = numbers.merge(within + command.entity(), 1, Integer::sum);
         return chosenKey(command).isEmpty()
@@ -200,10 +206,14 @@ final class ProcessCommands {
         return KeySpelling.unquoted(key).startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : key;
     }
 
-    /** Callbacks get the outcomes that there are before the part ends for a missing one, because they may register compensations. */
+    /**
+     * Records and sends a round of calls, and completes their futures. A call without an outcome ends the part or holds the process. The futures of
+     * the other calls are completed before that, because their callbacks may register compensations.
+     */
     private void send(List<Asked> calls) {
         record(calls);
-        // Code that iterates over a set registers its compensations in the same order each time.
+        // Code that iterates over a set may make its calls in another order in a replay. The callbacks run in the
+        // recorded order, so they still register their compensations in the same order each time.
         var round = scope.keys().areEarlier()
                 ? calls
                 : calls.stream()
@@ -268,7 +278,10 @@ final class ProcessCommands {
         if (!unsent.isEmpty()) journal.beginStore();
     }
 
-    /** A child runs once, so the function would take one result for two. A process that does not count inputs may rely on that. */
+    /**
+     * Holds the process if the function runs the same child a second time. A child runs only once, so the function would mistake the first result for
+     * a second. A process that does not count inputs may rely on that behavior, and only gets advice.
+     */
     private void requireNewChild(Asked asked, boolean isAdded) {
         var state = scope.start().state();
         var earlier = children.put(List.of(asked.call.getName(), asked.call.getDigest()), asked);
@@ -300,7 +313,7 @@ final class ProcessCommands {
         return first;
     }
 
-    /** A call waits for the outcome of the previous one to its entity. */
+    /** Sends the calls in parallel, except that a call waits for the outcome of the previous call to the same entity. */
     private List<CompletableFuture<CommandOutcome>> sendInOrder(List<Asked> open) {
         var last = new HashMap<String, CompletableFuture<CommandOutcome>>();
         var sent = new ArrayList<CompletableFuture<CommandOutcome>>();
@@ -372,7 +385,10 @@ final class ProcessCommands {
         sent.join();
     }
 
-    /** Asks a child to report its end, because it may be removed before this process waits for it. Returns its result if it has one. */
+    /**
+     * Asks a child to report its end, and returns its result if it has one. This happens right after the start, because the child may end and be
+     * removed before this process waits for it.
+     */
     private ProcessCall join(EntityCommand run) {
         var joined =
                 ProcessJoined.newBuilder().setParent(scope.start().entity()).build();
@@ -384,8 +400,9 @@ final class ProcessCommands {
     }
 
     /**
-     * A removed child rejects {@code Run} with the same code as a child with another request, but it also rejects an inquiry. The inquiry is not
-     * recorded, because a turn of the earlier engine must repeat exactly the commands that its delivery has sent.
+     * Returns whether a child has rejected {@code Run} because it was removed. A child that has another request rejects {@code Run} with the same
+     * code, but only a removed child also rejects an inquiry. The inquiry is not recorded, because a turn in the earlier form must repeat exactly the
+     * commands that its delivery has sent.
      */
     private boolean isRemoved(EntityCommand run, Rejection rejection) {
         if (rejection.code() != Rejection.Code.ALREADY_EXISTS) return rejection.code() == Rejection.Code.DELETED;
@@ -399,7 +416,10 @@ final class ProcessCommands {
         return CommandRetries.noOutcome(run, "that process was removed with its result; give its type a longer keep");
     }
 
-    /** A later child may have ended first, so all recorded ends are met before a wait begins. */
+    /**
+     * Takes the recorded ends of the children, and waits for the first child that still runs. The children may have ended in any order, and a wait
+     * may begin only after all recorded calls are met. So all recorded ends are taken first.
+     */
     private void awaitChildren(List<Asked> round) {
         var running = new ArrayList<ProcessCall.Builder>();
         for (var asked : round) {
@@ -413,7 +433,7 @@ final class ProcessCommands {
             journal.repeatOrAwait(running.get(0), ProcessWait.newBuilder());
     }
 
-    /** The revision is not recorded, because no generated client shows it. */
+    /** Returns the recorded outcome of a call, with the revision 0. No generated client shows the revision, so the journal does not record it. */
     private CommandOutcome outcomeOf(Asked asked) {
         var call = asked.call;
         var method = asked.command.method();
@@ -433,7 +453,7 @@ final class ProcessCommands {
                 var futures =
                         this.<T, R>inGroup(items.subList(from, Math.min(items.size(), from + FanOut.GROUP)), call);
                 Rejection first = null;
-                // A bug in one callback must not end as the rejection of another call.
+                // A bug in a callback is thrown at once, so that the rejection of another call cannot hide it.
                 for (var future : futures)
                     if (!(Failures.of(future) instanceof Rejection rejection)) results.add(Failures.await(future));
                     else first = first == null ? rejection : journal.blame(first, journal.sourcesOf(rejection));
@@ -484,7 +504,10 @@ final class ProcessCommands {
         }
     }
 
-    /** The calls of a group are sent when its code has returned, so code that waits for one would never return. A visit may wait for its own. */
+    /**
+     * Throws if the code waits for a future that cannot complete. The calls of a group are sent only after its code has returned, so code that waits
+     * for such a call would wait forever. A visit may wait, because the calls so far are then sent at once.
+     */
     private void requireDone(CompletableFuture<?> awaited) {
         guard.enter();
         if (visit != null) sendGroup();

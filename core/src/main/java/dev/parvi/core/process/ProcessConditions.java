@@ -16,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Finds the conditions of one process in its journal: steps that fail or have given up, rejected commands, and unsettled effects. Not for applications. */
 public final class ProcessConditions {
-    /** Only events have the error of an attempt, and the last attempt is among the latest events. */
+    /**
+     * The error of an attempt is in the events, not in the state. Only the last attempt matters, so reading this many of the latest events is enough.
+     */
     private static final int EVENTS_MAX = 100;
 
     private ProcessConditions() {}
 
-    /** The subject of each condition is the process. */
+    /** Returns the conditions of a process. Each has the process as its subject. */
     public static CompletableFuture<List<Condition>> of(Logs logs, String process, ProcessState state) {
         return ProcessTimeline.read(logs, process, state, EVENTS_MAX).thenApply(timeline -> {
             var conditions = new ArrayList<Condition>();
@@ -45,7 +47,10 @@ public final class ProcessConditions {
         });
     }
 
-    /** The journal does not count an attempt that asks for a pause. So the caller names the place of the step that it has seen ask. */
+    /**
+     * Returns the condition of a step that keeps asking for a pause with {@code RetryAfter}, if the step is still open. The journal does not count
+     * such attempts, so the caller must have observed them, and passes the place of the step.
+     */
     public static Optional<Condition> ofPostponedStep(String process, ProcessState state, int place) {
         return state.getCallsList().stream()
                 .filter(call -> call.getPlace() == place && isOpenStep(state, call))
@@ -75,7 +80,7 @@ public final class ProcessConditions {
         if (!call.hasRejection()) return Optional.empty();
         if (isStep && !call.getRejects())
             return Optional.of(ConditionKind.STEP_GIVEN_UP.of(process, start + " has given up" + error));
-        // A query has no number.
+        // Only a command has a number. A rejected query is no condition.
         return call.getNumber() > 0
                 ? Optional.of(ConditionKind.COMMAND_REJECTED.of(
                         process,

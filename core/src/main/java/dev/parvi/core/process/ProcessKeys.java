@@ -16,9 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
-/**
- * Derives the keys and random numbers of a process. Other systems have these keys, so no result may ever change.
- */
+/** Derives the keys and random numbers of a process. Other systems have already received these keys, so no formula here may ever change. */
 record ProcessKeys(String entity, ProcessState state) {
     private static final Pattern NUMBERED = Pattern.compile("(?s)(.*) #(\\d{1,9})");
 
@@ -28,8 +26,9 @@ record ProcessKeys(String entity, ProcessState state) {
     }
 
     /**
-     * Returns what tells the use of a step or receiver from its uses in earlier runs. Runs without it do not count: after a restore, a repeated signal
-     * may begin a run before a charge that it had followed.
+     * Returns the suffix that distinguishes the use of a step or receiver in this run from its uses in earlier runs. It counts only the runs that
+     * have used the subject. The number of the run would not do: after a restore, a repeated signal may begin a run before a charge that it had
+     * followed, and the charge must keep its key.
      */
     String useOf(String subject) {
         var uses = state.getUsesOrDefault(ProcessEvents.bucketOf(subject), 0);
@@ -42,7 +41,7 @@ record ProcessKeys(String entity, ProcessState state) {
         return (uses == 0 ? "" : "+" + uses) + (state.getUseResets() == 0 ? "" : "~" + state.getUseResets());
     }
 
-    /** Returns the start of the keys that name the events which the process causes. */
+    /** Returns the prefix of the cause keys of the process. A cause key names the events that a command of the process causes. */
     String ofCauses() {
         return areEarlier() ? entity : hex(state.getName());
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads lists for a process, and visits their entities. A fan-out first stores its ids, in events that the state does not keep. The journal then has
- * the calls of one group of visits at a time, and of the earlier groups only their number and what they have returned.
+ * the calls of one group of visits at a time, and keeps of the earlier groups only the number of visits and their combined result.
  */
 final class ProcessLists {
     private static final int IDS_LENGTH_MAX = 64 << 10;
@@ -278,7 +278,10 @@ final class ProcessLists {
                     : call.setValue(progress.getCollected());
         }
 
-        /** Ends the turn, because a repeated delivery would send all commands again. */
+        /**
+         * Runs the fan-out in a turn of the earlier form, and then ends that turn. If the turn went on and failed, its repeated delivery would send
+         * all commands of the fan-out again.
+         */
         ProcessCall runIn(DeliveryEffects delivery, ProcessCall.Builder call) {
             var counts = new ConcurrentHashMap<String, Integer>();
             var results = new ArrayList<CompletableFuture<? extends T>>();

@@ -7,7 +7,10 @@ import java.util.ResourceBundle;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a function. Its lines begin with the process, and a value with a line break cannot pass for another line. */
+/**
+ * The log of a function. Its lines begin with the process, and control characters become spaces, so that a value with a line break cannot look like
+ * another line.
+ */
 record ProcessLog(System.Logger target, String process, BooleanSupplier isLive) implements System.Logger {
     @Override
     public String getName() {
@@ -42,7 +45,10 @@ record ProcessLog(System.Logger target, String process, BooleanSupplier isLive) 
                     (Throwable) null);
     }
 
-    /** An exception would send the function on another path than its replay. */
+    /**
+     * Formats a message, and does not throw for an invalid format. A replay logs nothing, so an exception here would send the function on a path that
+     * its replay does not take.
+     */
     private static String formatted(String format, Object[] values) {
         try {
             return new MessageFormat(format, Locale.ROOT).format(values);

@@ -31,8 +31,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of a process. A short step without a limit runs within its turn, and the pause after its failure is a wait. Any other step becomes a task,
- * as does one whose attempt is too slow. An attempt counts when it has ended, or a crash could use up the last one although it has succeeded.
+ * Runs the steps of a process. A short step without a limit runs within its turn, and the pause after its failure is a wait. Any other step becomes a
+ * task, and so does a step whose attempt is too slow. An attempt is counted only when it has ended. If it were counted at its start, a crash could
+ * use up the last attempt, and the step would fail although that attempt has succeeded.
  */
 final class ProcessSteps {
     /** The start of the name of the step that undoes another one. */
@@ -87,7 +88,10 @@ final class ProcessSteps {
         return result;
     }
 
-    /** Such a step waits as a task, in which it takes no thread. */
+    /**
+     * Returns whether so many attempts hang that a new attempt of this step must wait. The step then becomes a task, because a task waits without a
+     * thread.
+     */
     private boolean hangsTooOften(ProcessCall.Builder asked) {
         return engine.hasJournal()
                 && HangingSteps.OF_PROCESS.isFull(
@@ -121,7 +125,7 @@ final class ProcessSteps {
         return begin(step, callOf(step), true);
     }
 
-    /** Returns a step that has an outcome or a task. */
+    /** Repeats or adds the call of a step, and makes an attempt unless the step is a task. On return, the step has an outcome or a task. */
     private <T> Begun<T> begin(Parts<T> step, ProcessCall.Builder asked, boolean asTask) {
         var undo = step.undo();
         if (undo != null) journal.requireFunction();
@@ -131,7 +135,7 @@ final class ProcessSteps {
         if (call == null) call = add(step, asked, asTask);
 
         var begun = new Begun<>(step, call.getPlace());
-        // An undo that does not end is reported as its step.
+        // If an undo does not end, the step that it undoes is reported. So the undo needs no report of its own.
         if (isUndoing) scope.run().settle(begun.place);
         if (undo != null) scope.run().undoOnFailure(begun::undo);
         if (Captures.differ(call.getCaptured(), asked.getCaptured()))
@@ -145,7 +149,8 @@ final class ProcessSteps {
         else if (Calls.isOpen(call) || runsAgain) {
             if (!journal.mayResume() || journal.isCancelled() && call.getAttempts() > 0 && Calls.isOpen(call))
                 throw journal.endPart();
-            // The wait for a task could not be recorded before later calls.
+            // The wait for a task is recorded at the end of the journal, and a replay expects it before later calls. So
+            // an open step becomes a task only if it is the last call.
             if (asTask && call.getPlace() == journal.calls().all().size() - 1)
                 journal.close(Calls.reopened(call).clearOptional().setTask(taskOf(step, true)));
             else attempt(Calls.reopened(call).setRepeated(isRepeated).build(), step);
@@ -157,7 +162,7 @@ final class ProcessSteps {
         if (step.type() != void.class) guard.guarded(() -> StepResults.supported(step.type()));
         journal.begin(asked);
         requireDistinct(step, asked);
-        // The key depends on events that may be erased before this one.
+        // In a later run, the key depends on events of earlier runs. Those may be erased, so the call stores its key.
         if (scope.start().state().getRuns() > 0) asked.setStepKey(scope.keys().ofStep(asked.build()));
         return asTask ? journal.add(asked.setTask(taskOf(step, false))) : journal.open(asked);
     }
@@ -266,7 +271,10 @@ final class ProcessSteps {
         return host.isStrict() && engine.hasJournal() ? call.setCaptured(Captures.plainValuesOf(step.code())) : call;
     }
 
-    /** The input of an undo is the key of its step, so its own key does not depend on how far the function has got. */
+    /**
+     * Runs the undo of a step as a step of its own. Its input is the key of the undone step, so the key of the undo does not depend on how far the
+     * function has got.
+     */
     private <T> void runUndo(Parts<T> step, ProcessCall done, ProcessContext.Undo<T> undo) {
         var key = scope.keys().ofStep(done);
         var result = done.hasValue() ? read(done, step.type()) : null;
@@ -297,7 +305,10 @@ final class ProcessSteps {
         return StepResults.read(scope, call, call.getValue(), type);
     }
 
-    /** Records the outcome, or a task if the attempt may still run. Otherwise it ends the turn until the next attempt. */
+    /**
+     * Makes one attempt within the turn, and records the outcome. If the attempt times out, it may still run, and the step becomes a task. If it
+     * fails and another attempt follows, the turn ends with a wait for that attempt.
+     */
     private void attempt(ProcessCall open, Parts<?> step) {
         var timeout = Collections.min(List.of(step.retry().timeout(), Retry.TIMEOUT_MAX));
         journal.store(ProcessRecord.newBuilder()
@@ -312,7 +323,8 @@ final class ProcessSteps {
         var call = open.toBuilder().clearOutcome().clearOptional();
         if (engine.hasJournal()) call.setProgress(report.getProgress()).setFailure(report.getFailure());
         if (report.getKind() == ProcessReport.Kind.ENDED) call.setAttempts(open.getAttempts() + 1);
-        // Later calls may have used the time of a step that an operator lets run again.
+        // An operator can let a step run again that has later calls. These may have used the time of the step through
+        // process.now(), so only the last call gets a new time.
         var isLast = open.getPlace() == journal.calls().all().size() - 1;
         if (isLast) call.setTimeMillis(scope.start().millis());
         if (report.hasOutcome()) {
@@ -327,7 +339,7 @@ final class ProcessSteps {
                     .setCall(journal.update(call).toBuilder().clearFailure()));
     }
 
-    /** Returns whether a step must not occupy its turn. */
+    /** Returns whether a step must run as a task, because it could keep its turn waiting for a limit or for a long attempt. */
     private boolean needsTask(Parts<?> step) {
         var needs = step.retry().limit().isPresent()
                 || step.retry().timeout().compareTo(Retry.TIMEOUT_MAX) > 0

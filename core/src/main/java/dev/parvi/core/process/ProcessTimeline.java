@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 
 /**
  * What the current run of a process has done, for operators. The lines follow from the state. Their exact times and the failures of steps come from
- * the events, so they last no longer than those. Not for applications.
+ * the events, so they are shown only as long as the events are kept. Not for applications.
  */
 public final class ProcessTimeline {
-    /** A step that keeps failing adds events without end. */
+    /** A step that keeps failing adds events without end, so at most this many of the latest events are read. */
     private static final int EVENTS_MAX = 10_000;
 
     private static final int FAILURES_MAX = 100;
@@ -38,7 +38,10 @@ public final class ProcessTimeline {
 
     private ProcessCall lastTaken = ProcessCall.getDefaultInstance();
 
-    /** A wait for steps leaves no call, so the next call takes its place. */
+    /**
+     * Identifies a call in the events. The place is not enough: a wait for steps may leave no call in the journal, and the next call then has the
+     * same place.
+     */
     private record Identity(int place, ProcessCall.Kind kind, String name) {
         Identity(int place, ProcessCall call) {
             this(place, call.getKind(), call.getName());
@@ -123,7 +126,7 @@ public final class ProcessTimeline {
         return courses.computeIfAbsent(new Identity(call.getPlace(), call), first -> new Course());
     }
 
-    /** Returns the signal of a report with its request, unless its event is gone. Each signal is returned once. */
+    /** Returns the signal that an unsettled effect reports, with its request, unless its event is gone. Each signal is returned once. */
     public Optional<ProcessCall> takeSignalOf(UnsettledEffect effect) {
         var signal = Stream.concat(signals.stream(), Stream.of(lastTaken))
                 .filter(each -> {
@@ -164,7 +167,8 @@ public final class ProcessTimeline {
             lines.add(line(state.getSettledAt(), "marked as settled: " + Unsettled.describe(effect)));
         for (var effect : state.getUnsettledList())
             lines.add(line(effect.getTime(), "unsettled: " + Unsettled.describe(effect)));
-        // Without its events, a call has the time of its turn, which an operator may have continued much later.
+        // If its events are gone, a call has the start time of its turn. An operator may have continued that turn much
+        // later, so a line could seem older than the line above it. It then gets the time of that line.
         for (var n = 1; n < lines.size(); n++)
             if (Calls.instant(lines.get(n).getTime())
                     .isBefore(Calls.instant(lines.get(n - 1).getTime())))

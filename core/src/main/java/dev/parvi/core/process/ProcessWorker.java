@@ -92,7 +92,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                 idle = count;
                 isTurnOpen = false;
             }
-            // A checkpoint may stand for removed events.
+            // A checkpoint may stand for removed events that have had work, so it needs a delivery.
             if (entry.event().hasCheckpoint() || hasWork(event)) break;
             isTurnOpen |= ProcessEvents.beginsTurn(event);
             count++;
@@ -101,7 +101,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         return idle;
     }
 
-    /** Watching a turn does not count. */
+    /** Returns whether {@link #accept} has work for an event, other than watching the turn that the event begins. */
     private static boolean hasWork(ProcessEvent event) {
         var ended = event.getEnded();
         return switch (event.getEventCase()) {
@@ -174,7 +174,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                     .onUnsettled(context.stored().log() + " has an unsettled effect: " + Unsettled.describe(effect));
     }
 
-    /** A process that has erased its earlier runs may wait. After its end, a parent that misses the result asks again within a day. */
+    /**
+     * A process that has erased its earlier runs may be in a wait whose event is gone, so this sets up the wait again. A process that has ended needs
+     * nothing here: a parent that misses the result asks again within a day.
+     */
     @Override
     protected void startedFromState(EventContext delivered) {
         var context = (DeliveryContext) delivered;
@@ -201,7 +204,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var unused = context.at(time, timer).ask(command(own, ".Forget", Empty.getDefaultInstance(), context));
     }
 
-    /** The event is delivered again after a crash or a reset. Other code must not add to a turn that has ended. */
+    /**
+     * Runs the turn of an event in the earlier form, unless a later event has ended that turn. The event is delivered again after a crash or a reset.
+     * The code may have changed by then, and must not add effects to a turn that has ended.
+     */
     private void runInEarlierForm(DeliveryContext context) {
         if (context.sender().isFollowedBy(later -> ProcessEvents.endsTurn(StoredCalls.eventIn(later)))) return;
         var state = context.state(ProcessState.class);
@@ -214,7 +220,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         context.await(TurnRunner.run(start, context.sender().activity(), new DeliveryEffects(start, context)));
     }
 
-    /** Returns whether the wait for a child is over. An operator may have abandoned it because the child does not answer, which must not hold the parent. */
+    /**
+     * Returns whether the wait for a child is over. An operator may have abandoned the wait because the child does not answer. Asking that child
+     * again would hold the parent, so the caller then skips it.
+     */
     private boolean hasLeftChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
         var host = hostOf(context);
@@ -226,12 +235,18 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         return true;
     }
 
-    /** The function waits for one child at a time, and the others must not go on meanwhile. */
+    /**
+     * Cancels all children that run as tasks. The function waits for only one child at a time, so without this the other children would go on
+     * meanwhile.
+     */
     private static void cancelTasks(EntityName own, ProcessState state, DeliveryContext context) {
         Tasks.runningChildren(state).forEach(child -> cancel(child, own, context));
     }
 
-    /** A function that is held or abandoned may never get to its waits, which would pass the cancellation on. */
+    /**
+     * Cancels the running children among these calls. Usually the wait for a child passes the cancellation on, but a function that is held or
+     * abandoned may never reach that wait.
+     */
     static void cancelChildren(EntityName own, List<ProcessCall> calls, DeliveryContext context) {
         var running = new LinkedHashSet<String>();
         for (var call : calls)
@@ -269,7 +284,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             breakCircle(own, awaited, context);
     }
 
-    /** Children that are tasks were joined at their start, so they are asked only to cancel them, and once a day. */
+    /**
+     * Returns the child tasks that get {@code .Join} for the current wait. Each was joined at its start, so it is asked again only to cancel it, and
+     * once a day while the wait lasts.
+     */
     private static List<String> childrenToAsk(ProcessState state) {
         return stopsTasks(state) || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.of();
     }
@@ -278,7 +296,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         return state.getWait().getCall().getJoin().getMode() == ProcessJoin.Mode.STOP;
     }
 
-    /** Returns whether the wait for these children is over. It then gets no timer: a repeated delivery that leaves out a command must add nothing. */
+    /**
+     * Returns whether the wait for these children is over. The caller then sends the children no recorded command. A repeated delivery that leaves
+     * out a command must add nothing, so the caller sets no timer either.
+     */
     private boolean hasLeftTasks(EntityName own, ProcessState state, DeliveryContext context) {
         var children = childrenToAsk(state);
         if (children.isEmpty()) return false;
@@ -316,7 +337,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         return !Calls.hasOutcome(result);
     }
 
-    /** Holds a process that waits for itself, or ends that wait if it is cancelled. The answers change, so the delivery does not record them. */
+    /**
+     * Holds a process that waits for itself, or ends that wait if it is cancelled. The progress of the processes in the chain changes over time, so
+     * the delivery does not record these queries.
+     */
     private static void breakCircle(EntityName own, ProcessCall awaited, DeliveryContext context) {
         var chain = new LinkedHashSet<String>();
         for (var next = awaited.getName();
@@ -351,7 +375,10 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         return host.await(CommandRetries.ask(host, command(process, method, request, context)));
     }
 
-    /** A deadline must not overtake a cancellation that is on its way, as it would when consumers resume after a pause. */
+    /**
+     * Returns whether a parent or a further ancestor has a cancellation for this child. That cancellation may still be on its way when a deadline of
+     * the child is due, for example when consumers resume after a pause. The deadline must not overtake it.
+     */
     private static boolean isCancelledAbove(
             String child, List<String> parents, Set<String> asked, DeliveryContext context) {
         for (var parent : parents) {

@@ -31,7 +31,9 @@ import java.util.function.Predicate;
  * @param isEnding whether the node stops, which ends a wait like its deadline
  */
 public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier isEnding) {
-    /** A killed owner reports no change, and a reply may also depend on the time. */
+    /**
+     * The query is repeated this often even without a reported change, because a killed owner reports none, and a reply may also depend on the time.
+     */
     private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -39,8 +41,8 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
     /** Reports the changes of entities. */
     public interface Changes {
         /**
-         * Completes with the revision of the command's entity when it is above this one, and at the latest after the time. For {@code Run}, only
-         * the end of the process is of interest.
+         * Completes with the revision of the command's entity as soon as it is above {@code revision}, and at the latest after {@code atMost}. For
+         * {@code Run}, only the end of the process is of interest.
          */
         CompletableFuture<Long> await(EntityCommand about, long revision, Duration atMost);
     }
@@ -79,7 +81,8 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 run.deadline(),
                 run.principal(),
                 run.trace());
-        // Only the first event of a process is known not to be its end.
+        // The reply to a repeated Run may have the revision at which the process has already ended. Only the first
+        // event is certainly not the end, so the wait starts from there.
         var running = new Completed(
                 Math.min(started.revision(), 1),
                 ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),
@@ -101,7 +104,10 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                         started.replayed());
     }
 
-    /** Completes with the first reply from this one on that meets the condition, with a rejection, or with none at the deadline of the query. */
+    /**
+     * Repeats a query until a reply meets the condition, which {@code first} may already do. Completes with that reply, with a rejection, or empty at
+     * the deadline of the query.
+     */
     public CompletableFuture<Optional<CommandOutcome>> until(
             EntityCommand query, Completed first, Predicate<Completed> condition) {
         return until(query, query, first, condition);
@@ -138,7 +144,10 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 .thenCompose(head -> head > revision ? Futures.done() : pause(about.deadline()));
     }
 
-    /** Keeps an entity that cannot be watched from being asked without end. It ends at the deadline, because the caller gives up soon after it. */
+    /**
+     * Pauses between two queries, because an entity that cannot be watched would otherwise be asked in a busy loop. The pause ends at the deadline at
+     * the latest, because the caller gives up soon after it.
+     */
     private static CompletableFuture<Void> pause(Instant deadline) {
         var left = Duration.between(Instant.now(), deadline);
         if (left.isNegative()) return Futures.done();

@@ -31,8 +31,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which effects a run has taken, kept or undone, and marks all others at its end. Each replay finds this out again, so only the marks are
- * stored. Not thread-safe.
+ * Tracks which effects a run has taken, kept or undone, and marks all other effects as unsettled at the end of the run. Each replay finds this out
+ * again, so only the marks are stored. Not thread-safe.
  */
 final class RunEffects {
 
@@ -57,7 +57,10 @@ final class RunEffects {
         this.keys = keys;
     }
 
-    /** Returns whether a step has ended without an effect. A refusal says nothing about the attempts before it. */
+    /**
+     * Returns whether a step has ended without an effect. An attempt before the refusal may have had an effect, so only a refusal in the first
+     * attempt counts.
+     */
     static boolean isRefused(ProcessCall step) {
         return !step.getRejection().getCode().isEmpty()
                 && !step.getRepeated()
@@ -79,7 +82,7 @@ final class RunEffects {
                 && call.getName().startsWith(OWN_MARKER);
     }
 
-    /** No code repeats this call, so a replay counts it as met. */
+    /** Returns whether a call is the marker of {@link #recordStop}. No code repeats this call, so a replay counts it as met. */
     static boolean isStopMarker(ProcessCall call) {
         return call.getKind() == ProcessCall.Kind.SLEEP && call.getName().equals(STOP_MARKER);
     }
@@ -96,8 +99,9 @@ final class RunEffects {
     }
 
     /**
-     * Returns false if the journal has passed this place without the marker. The function has got a wrong answer there, which the replay must repeat.
-     * The stored form of this marker is a sleep.
+     * Returns whether {@code Task.cancel} at this place may return false for a task whose effect may stand, and records a marker for that. In a
+     * journal that has passed this place without the marker, the function has got the wrong answer true, and the replay must repeat that answer. The
+     * stored form of this marker is a sleep.
      */
     boolean isCancelCorrected(int place) {
         return journal.isAfter(
@@ -107,14 +111,15 @@ final class RunEffects {
     }
 
     /**
-     * Returns false if the journal has passed this place without the marker, because the function has then got the failure. Forced code leaves out
-     * recorded calls, so these do not show that.
+     * Returns whether a failed undo holds the process, and records a marker for that. In a journal that has passed this place without the marker, the
+     * function has got the failure instead, and the replay must throw it again. Forced code leaves out recorded calls, so there an unmet call does
+     * not show that the journal has passed this place.
      */
     private boolean holdsForUndo(int place) {
         return journal.isAfter(OWN_MARKER + "undo " + place) || start.wasForced() && EarlierUses.countsInputs(state);
     }
 
-    /** An abandoned undo may be half done, so its effect stays unsettled. */
+    /** Marks the effect of a call as settled, unless its undo was abandoned. An abandoned undo may be half done. */
     void settle(int place) {
         settled.set(place, !abandonedUndos.get(place));
     }
@@ -145,7 +150,10 @@ final class RunEffects {
         return settled.get(place);
     }
 
-    /** Registers an undo as a compensation. If that is abandoned, its call is reported. */
+    /**
+     * Registers an undo as a compensation. If an operator abandons it, the call that it undoes is reported as unsettled, so the compensation needs no
+     * report of its own.
+     */
     void undoOnFailure(Runnable undo) {
         journal.compensations().addUndo(() -> {
             settlePart();
@@ -181,7 +189,7 @@ final class RunEffects {
         return stop.kind == Stop.Kind.HELD && cause != null && Withheld.reasonOf(cause) != HoldReason.CODE_DIFFERS;
     }
 
-    /** Meets the calls that the undo had made, and lets the function go on from wherever it has stopped. */
+    /** Replays an abandoned undo, so that its recorded calls are met. The function then goes on, wherever the undo has stopped. */
     private void replayAbandoned(int place, BooleanSupplier code) {
         if (abandonedUndos.get(place) || journal.part() > 0) return;
         abandonedUndos.set(place);
@@ -203,7 +211,10 @@ final class RunEffects {
         return "the undo of " + Calls.describe(journal.calls().all().get(place));
     }
 
-    /** Stores the marks before the end of the run. If a cancellation overtakes that end, the compensations may remove some again. */
+    /**
+     * Marks the calls whose effects are unsettled, and stores the marks before the end of the run. A cancellation may overtake that end. The
+     * compensations then run, and may settle an effect and so remove its mark again.
+     */
     void markUnsettled() {
         journal.beginSettlement();
         if (ProcessEngine.of(state).isEarlier()) return;
@@ -245,7 +256,10 @@ final class RunEffects {
                         || !call.getSignal().isEmpty());
     }
 
-    /** No call says what a compensation was meant to take back, so a marker carries its report. Returns the reports by the names of their markers. */
+    /**
+     * Returns the reports of abandoned and dropped compensations, by the names of their markers. No call says what a compensation was meant to take
+     * back, so each report is stored on a marker instead.
+     */
     private Map<String, UnsettledEffect> owedCompensations(List<ProcessCall> calls) {
         var owed = new LinkedHashMap<String, UnsettledEffect>();
         // Forced code may leave out the call at which a compensation has failed, and make no other one in its place.
@@ -272,7 +286,10 @@ final class RunEffects {
                 .build();
     }
 
-    /** Overridden code may get neither to a step nor to its recorded undo. The input of an undo is the key of its step. */
+    /**
+     * Settles the steps that have a successful undo in the journal which the replay has not met. Overridden code may reach neither the step nor its
+     * undo, so the two are matched here: the input of an undo is the key of its step.
+     */
     private void settleUndoneSteps(List<ProcessCall> calls) {
         var undos = new HashMap<ByteString, Integer>();
         journal.calls()
@@ -288,7 +305,10 @@ final class RunEffects {
         }
     }
 
-    /** The function gets the outcome of each command and fan-out, unless an operator has given it up, or has accepted code that leaves it out. */
+    /**
+     * Returns the effect that an unsettled call may have had. A command or fan-out is normally settled, because the function gets its outcome. It is
+     * unsettled if an operator has given it up, or has accepted code that leaves it out.
+     */
     private Optional<UnsettledEffect> effectOf(ProcessCall call, Map<String, ProcessCall> results) {
         if (call.getKind() == ProcessCall.Kind.STEP)
             return mayHaveEffect(call) ? effect(keys.ofStep(call), call.hasValue()) : Optional.empty();
@@ -304,7 +324,10 @@ final class RunEffects {
                 : Optional.empty();
     }
 
-    /** Returns false for a query. The earlier form has given its commands no numbers. */
+    /**
+     * Returns whether a call is a command that may have been sent, and not a query. A command normally has a number. In the earlier form it has none,
+     * so the method of its receiver is looked up.
+     */
     private boolean isSent(ProcessCall call) {
         if (call.getNumber() > 0) return true;
         if (call.getKind() != ProcessCall.Kind.COMMAND || !keys.areEarlier() || !call.hasValue() || !call.getOptional())

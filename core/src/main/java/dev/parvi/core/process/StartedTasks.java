@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** The tasks that a function has started in this replay, as it sees them. */
 final class StartedTasks {
-    /** Their list must fit into a message between nodes. */
+    /** The most tasks that may be pending at once. The list of pending tasks must fit into a message between nodes. */
     private static final int PENDING_MAX = 1_000;
 
     private final FunctionGuard guard;
@@ -107,7 +107,7 @@ final class StartedTasks {
     private void finish(boolean fails) {
         var joined = untaken.stream().filter(task -> fails && !task.hasLost).toList();
         finishFrom(0);
-        // Forced code may no longer start some of the recorded ones.
+        // Forced code may no longer start some of the recorded tasks, so those are stopped here.
         waits.stop(call -> call.getPart() <= journal.part());
         joined.forEach(task -> run.unsettle(task.work.place()));
     }

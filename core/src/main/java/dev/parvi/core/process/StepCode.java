@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class StepCode {
     private static final int REASON_LENGTH_MAX = 500;
 
-    /** Code that only reads the flag of its interrupt, or whose channel it closes, leaves no trace. If it returns so soon, it has probably done that. */
+    /**
+     * Code can react to an interrupt without a trace: it only reads the flag, or the interrupt closes its channel. If code returns within this time
+     * after its interrupt, it has probably reacted so, and what it returns is no result.
+     */
     private static final Duration REACTS_WITHIN = Duration.ofMillis(250);
 
     private final TurnRunner.Scope scope;
@@ -61,7 +64,10 @@ final class StepCode {
         return progress;
     }
 
-    /** Runs the code on this thread, and returns its outcome. Throws what is no attempt: an error, an interruption, or a result that cannot be stored. */
+    /**
+     * Runs the code on this thread, and returns its outcome. Throws for an error, an interruption, or a result that cannot be stored, because these
+     * do not count as an attempt.
+     */
     ProcessCall run() throws InterruptedException {
         attempt.onBegun();
         try {
@@ -83,8 +89,9 @@ final class StepCode {
             MemoryErrors.note(failure);
             var cause = Failures.cause(failure);
             thrown = cause;
-            // A rejection that the code only passes on does not say that the attempt has had no effect, or that another
-            // would succeed.
+            // The rejection may come from a query of the step, not from the other system. The attempt may then have had
+            // an effect, so it is no refusal. Nothing suggests that another attempt would succeed, so the failure is
+            // final.
             if (cause instanceof Rejection ofQuery && progress.hasRejectedQuery())
                 return failed("a query was rejected with " + ofQuery.code(), true).toBuilder()
                         .setRepeated(true)
@@ -127,7 +134,10 @@ final class StepCode {
         return failed("java.util.concurrent.TimeoutException: no result within " + timeout.toMillis() + " ms", false);
     }
 
-    /** Only a failure that allows no further attempt has a code. The reason is encoded at once, so that a replay gets the same text. */
+    /**
+     * Returns the outcome of a failed attempt. It has a code only if no further attempt is allowed. The reason is encoded at once: encoding can
+     * change a string, such as one that is cut within a surrogate pair, and a replay must get the same text.
+     */
     private static ProcessCall failed(String reason, boolean isFinal) {
         var call = ProcessCall.newBuilder();
         call.getRejectionBuilder()
@@ -137,7 +147,10 @@ final class StepCode {
         return call.build();
     }
 
-    /** Returns the pause that the code has asked for. A turn in the earlier form has no record of it, so its repetition would differ. */
+    /**
+     * Returns the pause that the code has asked for with {@link RetryAfter}. A turn in the earlier form does not record that pause, so a repetition
+     * of the turn would differ. Such a turn therefore ignores it.
+     */
     Optional<Duration> retryAfter() {
         return engine.hasJournal() && thrown instanceof RetryAfter later
                 ? Optional.of(host.withJitter(later.pause()))
@@ -177,7 +190,7 @@ final class StepCode {
         host.observer().onAttemptEnded(scope.start().entity(), call.getPlace(), Calls.describe(call), end);
     }
 
-    /** The outer exception often names only the call that has failed. */
+    /** Appends the root cause to the reason, because the outer exception often names only the call that has failed. */
     private String withRootCause(String reason) {
         var causes = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .skip(1)
@@ -190,7 +203,10 @@ final class StepCode {
         return reason.contains(root) ? reason : reason + ", caused by " + root;
     }
 
-    /** A pause is up to a quarter shorter, so that the processes which one outage has hit do not return together. */
+    /**
+     * Returns the pause before the next attempt. Jitter shortens it by up to a quarter, so that the processes which one outage has hit do not all
+     * retry together.
+     */
     Duration pause() {
         var number = call.getAttempts() + 1;
         var pause = RetryPolicy.pause(

@@ -9,7 +9,7 @@ import dev.parvi.protobuf.ProcessReport;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What the code of one attempt reports. Stores its progress at most once a second. Thread-safe. */
+/** The progress that the code of one attempt reports, and what its queries have met. Stores the progress at most once a second. Thread-safe. */
 final class StepProgress {
     private static final int LENGTH_MAX = 1_000;
     private static final Duration STORED_EVERY = Duration.ofSeconds(1);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and reads the results of steps and fan-outs. */
 final class StepResults {
-    /** A message is stored in Base64. */
+    /** A result may have 256 KiB. A protobuf message is stored in Base64, which makes it a third larger. */
     private static final int RESULT_BYTES_MAX = (256 << 10) / 3 * 4 + 4_096;
 
     private StepResults() {}
@@ -33,7 +33,10 @@ final class StepResults {
         }
     }
 
-    /** A rehearsal ends at the current wait, and the function may join a completed task only afterwards. */
+    /**
+     * In a rehearsal, decodes the result of a completed task to get any advice on it. The function may join the task only after the current wait,
+     * where the rehearsal ends, so the result would otherwise not be read.
+     */
     static void rehearse(TurnRunner.Scope scope, ProcessCall task, Class<?> type) {
         if (scope.effects().isRehearsal() && task.hasValue() && isReadable(task, type))
             decode(task.getValue(), type, adviceOn(scope, task));

@@ -1,8 +1,8 @@
 package dev.parvi.core.process;
 
 /**
- * The thread of one attempt of a step. It notices if the code catches an interrupt. What the code returns then may mean "failed", so it is no result.
- * Code in a blocking socket never sees the interrupt, and its late result is real. Not for applications.
+ * The thread of one attempt of a step. It notices if the code catches an interrupt. Such code may return a value that means "failed", so its return
+ * value does not count as a result. Code in a blocking socket never sees the interrupt, and its late result is real. Not for applications.
  */
 public final class StepThread extends Thread {
     private volatile boolean wasInterrupted;
@@ -15,7 +15,10 @@ public final class StepThread extends Thread {
         setDaemon(true);
     }
 
-    /** Code that catches an {@link InterruptedException} leaves the flag cleared, or sets it again itself. */
+    /**
+     * Returns whether the code on this thread has caught its interrupt. Code that catches an {@link InterruptedException} leaves the flag cleared, or
+     * sets it again itself.
+     */
     static boolean hasCaughtInterrupt() {
         return Thread.currentThread() instanceof StepThread thread
                 && thread.wasInterrupted
@@ -29,7 +32,10 @@ public final class StepThread extends Thread {
         super.interrupt();
     }
 
-    /** An uninterruptible wait, such as {@code join} or {@code lock}, also sets the flag again, but only after it has got what it waited for. */
+    /**
+     * Returns whether {@code java.util.concurrent} is setting the flag. An uninterruptible wait, such as {@code join} or {@code lock}, sets the flag
+     * again, but only after it has got what it waited for. The code has then not caught the interrupt.
+     */
     private static boolean isCalledByCompletedWait() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)

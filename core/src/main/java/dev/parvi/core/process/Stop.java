@@ -11,9 +11,9 @@ final class Stop extends Error {
         TURN,
         /** The function or compensation is cancelled or abandoned. The next compensation follows. */
         PART,
-        /** The process is held for the cause. */
+        /** The process is held, and the cause says why. */
         HELD,
-        /** Another runner has the turn, or the journal cannot be written for the cause. */
+        /** Another runner has the turn, or the journal cannot be written. In the second case, the cause says why. */
         LOST
     }
 

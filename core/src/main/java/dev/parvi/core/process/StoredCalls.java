@@ -28,7 +28,7 @@ public final class StoredCalls {
 
     private StoredCalls() {}
 
-    /** Returns the default instance for an event of Parvi or of another entity. */
+    /** Returns the process event in an entry, or the default instance for an event of Parvi or of another kind of entity. */
     public static ProcessEvent eventIn(Logs.Entry entry) {
         var none = ProcessEvent.getDefaultInstance();
         return entry.has(none) ? entry.payload(none) : none;

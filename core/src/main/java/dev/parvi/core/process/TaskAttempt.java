@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * before it asks for a permit, so that a permit lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
  */
 final class TaskAttempt implements StepTicket.Holder {
-    /** A cancellation interrupts no attempt that is younger, because most requests end by then, and their outcome is then known. */
+    /** A cancellation interrupts an attempt only after it has run this long. Most requests end within this time, and their outcome is then known. */
     private static final Duration UNINTERRUPTED_FOR = Duration.ofSeconds(2);
 
-    /** After that, a cancellation no longer waits for code that ignores its interrupt. */
+    /** How long a cancellation waits for code that ignores its interrupt. */
     private static final Duration STOPS_WITHIN = Duration.ofSeconds(10);
 
     private static final Duration WATCHED_EVERY = Duration.ofSeconds(1);
@@ -53,7 +53,7 @@ final class TaskAttempt implements StepTicket.Holder {
     private boolean isStopped;
 
     private enum Stage {
-        /** For its pause, its turn, or the attempt of another worker. It has no claim of its own. */
+        /** Waits for its pause, in the queue of its limit, or for the attempt of another worker. It has no claim of its own. */
         WAITING,
         CLAIMING,
         READY,
@@ -64,7 +64,7 @@ final class TaskAttempt implements StepTicket.Holder {
 
     private record Running(StepCode code, Activity activity, long begunAt) {}
 
-    /** @param listed the step as {@link Tasks#forWorker} has it */
+    /** @param listed the step as {@link dev.parvi.process.journal.Tasks#forWorker} has it */
     TaskAttempt(WorkerTasks worker, String entity, ProcessProgress process, ProcessCall listed) {
         this.worker = worker;
         this.host = worker.host();
@@ -81,14 +81,20 @@ final class TaskAttempt implements StepTicket.Holder {
         else enqueue();
     }
 
-    /** A member reports the end of its claim, so the time matters only if a failover of the database has lost that report. */
+    /**
+     * Watches the claim of another attempt, and reports that attempt as interrupted if its node is gone or {@code until} has passed. A live node
+     * reports the end of its claim itself, so {@code until} matters only if a failover of the database has lost that report.
+     */
     private void watch(long until) {
         if (host.limits().isGone(claim.getNode()) || host.tick().uptime() >= until)
             finish(report(ProcessReport.Kind.INTERRUPTED));
         else after(WATCHED_EVERY, () -> watch(until));
     }
 
-    /** Steps without a limit share one that has the name of their worker, and no numbers. Long ones have another, or they could take all its threads. */
+    /**
+     * Queues the step for its limit. Steps without a limit share a limit that has the name of their worker and sets no numbers. Steps with a long
+     * time limit share a second such limit, because otherwise they could take all threads of the first.
+     */
     private void enqueue() {
         if (host.quarantine(worker.process().name(), entity) != null || hangsTooOften()) {
             after(WATCHED_EVERY, this::enqueue);
@@ -107,7 +113,10 @@ final class TaskAttempt implements StepTicket.Holder {
                 new HangingSteps.Step(worker.process().type().name(), listed.getName()));
     }
 
-    /** Takes what the process now has at the place of the step. Returns false if this object has nothing more to do. */
+    /**
+     * Compares the step with what the process now has at its place, and gives up the attempt if it is outdated or cancelled. Returns false if this
+     * object has nothing more to do.
+     */
     boolean update(int currentRuns, @Nullable ProcessCall now) {
         if (stage == Stage.WAITING) return currentRuns == runs && now != null && listed.equals(now) || withdraw();
         var task = now == null || currentRuns != runs ? null : now.getTask();
@@ -251,13 +260,17 @@ final class TaskAttempt implements StepTicket.Holder {
                 });
     }
 
-    /** After a cancellation or the time limit only a result counts, because the interrupt may have caused a failure. */
+    /**
+     * Reports the end of the step's code. After a cancellation or the time limit, the interrupt may have caused a failure, so only a result counts
+     * then.
+     */
     private void onReturned(Running begun, @Nullable ProcessCall outcome, @Nullable Throwable failure) {
         var code = begun.code;
         if (listed.getTask().hasLimit()) code.retryAfter().ifPresent(Objects.requireNonNull(ticket)::pauseLimit);
         var hasResult = outcome != null && outcome.hasValue();
         if (stage == Stage.OVER) {
-            // The next attempt may wait for this very permit, and is no longer needed.
+            // The next attempt may be waiting for this permit, and a late result makes that attempt needless. So the
+            // permit is released only after the result is reported.
             var unused = (outcome != null && hasResult
                             ? code.reportLate(outcome, begun.activity)
                                     .thenComposeAsync(revision -> worker.refresh(entity, revision), worker)

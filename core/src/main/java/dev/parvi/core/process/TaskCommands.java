@@ -25,8 +25,8 @@ final class TaskCommands {
     }
 
     /**
-     * Repeats a report for as long as this node runs, because other nodes wait for the end of its claim. Completes with the revision after it, or with 0
-     * if it is outdated.
+     * Repeats a report for as long as this node runs, because other nodes wait for the end of its claim. Completes with the revision of the process
+     * after the report, or with 0 if the report is outdated.
      */
     static CompletableFuture<Long> send(TurnHost host, EntityCommand report) {
         var revision = new CompletableFuture<Long>();

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The waits of a function for its tasks. The function reads the outcome of a task only after a wait has closed it, so each replay reads the same. */
+/**
+ * The waits of a function for its tasks. The function reads the outcome of a task only after a wait has closed it, so each replay reads the same
+ * outcome.
+ */
 final class TaskWaits {
     private final TurnRunner.Scope scope;
     private final CallJournal journal;
@@ -21,7 +24,7 @@ final class TaskWaits {
     /**
      * The end of a wait for the first of several things.
      *
-     * @param earliest which of several times it is, from 1 on; otherwise 0
+     * @param earliest if the wait has several times, the position of the earliest among them, from 1 on; otherwise 0
      */
     record Deadline(Instant time, int earliest) {
         static Deadline earliestOf(List<Instant> times) {
@@ -50,7 +53,10 @@ final class TaskWaits {
             await(describe(tasks, " and "), ProcessJoin.newBuilder().addAllMembers(tasks), ProcessWait.newBuilder(), 0);
     }
 
-    /** Returns the wait with its winner, with its signal, or with neither after the time. */
+    /**
+     * Waits for the first of several tasks and signals. The returned call has the task that has won, the signal, or neither if the deadline has come
+     * first.
+     */
     ProcessCall first(List<Integer> places, Set<String> signals, Deadline deadline) {
         var until = deadline.time();
         var join = ProcessJoin.newBuilder()
@@ -74,7 +80,7 @@ final class TaskWaits {
         asked.setDigest(OutcomeRecords.digest(
                 wait.clone().setCall(ProcessCall.newBuilder().setJoin(join)).build()));
         var over = journal.repeat(asked);
-        // Forced code may have replaced the task that has won.
+        // Forced code may have replaced the task that has won. That recorded wait is then skipped.
         while (over != null
                 && over.getJoin().hasWinner()
                 && !join.getMembersList().contains(over.getJoin().getWinner())) over = journal.repeat(asked);

@@ -44,25 +44,25 @@ interface TurnEffects {
     /**
      * Runs one attempt of a step on another thread. Returns its outcome, or nothing after the time limit.
      *
-     * @param turn a later result is reported when the turn is over, because its step is a task by then
+     * @param turn completes when the turn is over. A result after the time limit is reported only then, because the step has become a task by then
      */
     Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, StepCode code, CompletableFuture<Void> turn);
 
     /** Takes the code of a step whose task is not closed. */
     default void onTask(int place, Supplier<StepCode> code) {}
 
-    /** Returns whether the replay has what it is for, and need not run further compensations. */
+    /** Returns whether the replay ends with the current part, because its purpose needs no further compensations. */
     default boolean endsWithPart() {
         return false;
     }
 
-    /** Asks the entity, because a turn that is held never ends, and no later one would see the cancellation. */
+    /** Asks the entity whether a cancellation has arrived. A function normally sees a cancellation in its next turn, but a held turn never ends. */
     boolean isCancelRequested();
 
     /** Returns whether a turn ends after it has added this much. */
     boolean isFull(int calls, int bytes);
 
-    /** Returns the answer to a marker that the journal lacks, after all recorded calls. */
+    /** Returns the answer of {@code isAfter} for a marker that the journal lacks, when the replay has met all recorded calls. */
     default boolean isAfter(String marker) {
         return true;
     }

@@ -12,7 +12,10 @@ import java.util.random.RandomGenerator;
 
 /** Everything around the turns of processes. */
 public interface TurnHost extends WorkerHost {
-    /** It determines the requests of {@code .Advance}, so another number would hold the turns that are under way in an upgrade. */
+    /**
+     * The number of calls after which a turn ends. In the earlier form, it determines the request of {@code .Advance}, which a repeated turn must
+     * match. So a release with another number would hold the turns that are under way during the upgrade.
+     */
     int CALLS_PER_TURN = 100;
 
     Moment tick();
@@ -20,7 +23,10 @@ public interface TurnHost extends WorkerHost {
     /** Runs a quick task after a pause, as {@link dev.parvi.core.limits.LimitsHost#after} does and in turn with its tasks. */
     Runnable after(Duration pause, Runnable task);
 
-    /** Blocks code that {@link #run} has started. The thread is released through the host, which decides when such code runs. */
+    /**
+     * Blocks code that {@link #run} has started until the work is complete. The host decides when such code runs, so the thread is also woken through
+     * the host.
+     */
     default <T> T await(CompletableFuture<T> work) {
         return Failures.await(work.whenCompleteAsync((result, failure) -> {}, this::run));
     }
@@ -45,7 +51,7 @@ public interface TurnHost extends WorkerHost {
         return false;
     }
 
-    /** Returns the source of {@link dev.parvi.process.ProcessContext#secret}. Only a simulation has one that repeats. */
+    /** Returns the source of {@link dev.parvi.process.ProcessContext#secret}. Only a simulation has a repeatable source. */
     default RandomGenerator secrets() {
         return new SecureRandom();
     }

@@ -242,8 +242,9 @@ public final class TurnRunner {
             if (failure != null && !journal.isAbandoned()) throw guard.hold(isOwn ? ofCompensation(failure) : failure);
         } else if (failure != null || !isOwn) endFunction(failure, isOwn);
         if (end.getStatus() != Status.COMPLETED) {
-            // A compensation must not overtake the task that it takes back. Overridden code may lack the compensation
-            // that has started a task.
+            // A compensation must not overtake the task that it takes back, so the tasks of the parts so far are
+            // stopped first. Overridden code may lack the compensation that has started a task, so after the last part
+            // all tasks are stopped.
             var isLast = !journal.compensations().hasNext()
                     && (start.isForced() || journal.calls().firstUnmet() == null);
             var stop = new TaskWaits(scope).stopping(call -> isLast || call.getPart() <= journal.part());
@@ -276,7 +277,7 @@ public final class TurnRunner {
                     .observer()
                     .onAdvice(
                             "a call that follows a cancellation is not made, even in a finally block; register it with onFailure");
-        // The process that this one has waited for may have passed a cancellation back.
+        // A child may have passed the cancellation back as a rejection. The status is then still CANCELLED.
         var recorded = journal.fail(ProcessFailure.newBuilder()
                 .setStatus(rejection == null || journal.isCancelled() ? Status.CANCELLED : Status.REJECTED)
                 .setRejection(Calls.rejected(ProcessCall.newBuilder(), rejection == null ? CANCELLED : rejection)
@@ -290,13 +291,19 @@ public final class TurnRunner {
         end.setStatus(recorded.getStatus()).setResult(ProcessCall.newBuilder().setRejection(recorded.getRejection()));
     }
 
-    /** The compensations must not get a time from before their cancellation. */
+    /**
+     * Returns whether the cancellation may have come after the start of the turn. The failure then gets the current time, because the compensations
+     * must not see a time from before their cancellation.
+     */
     private boolean mayBeCancelledWithinTurn() {
         return journal.isCancelled()
                 && !StoredCalls.eventIn(start.event()).getContinued().getCall().getCancelled();
     }
 
-    /** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
+    /**
+     * Returns the rejection that callers get for a failure, or null for a bug. It leaves out the reason of a failed step, which may be private. It
+     * also replaces a code that is not for authors, because such a code is true only of the entity that has rejected a call.
+     */
     private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
         if (failure instanceof StepFailed)
             return Rejection.of(
@@ -307,7 +314,10 @@ public final class TurnRunner {
                 : Rejection.of(Rejection.Code.FAILED_PRECONDITION, rejection.message());
     }
 
-    /** A cancellation ends a function that would be held, unless that could leave an effect without its compensation. */
+    /**
+     * Returns whether a cancellation ends the function at a failure that would otherwise hold it. It does not if that could leave an effect without
+     * its compensation.
+     */
     private boolean isCancelledAt(Throwable failure) {
         var missing = journal.calls().firstUnmet();
         if (Withheld.reasonOf(failure) == HoldReason.CODE_DIFFERS
@@ -365,7 +375,8 @@ public final class TurnRunner {
             if (journal.part() > 0 || hold.hasUndoOf())
                 hold.addAllFailed(
                         failedCalls(cause).stream().map(ProcessCall::getPlace).toList());
-            // Each further attempt would repeat an effect, or occupy another thread.
+            // Each retry would repeat the effect whose result cannot be stored, or lose another thread to the endless
+            // function. So only an operator or a cancellation starts the next attempt.
             if (reason == HoldReason.UNSTORABLE_RESULT || reason == HoldReason.ENDLESS_FUNCTION)
                 hold.setFinalMessage(Positions.failureOf(cause));
             journal.write(ProcessWrite.newBuilder()
@@ -374,7 +385,7 @@ public final class TurnRunner {
         throw new Stop(Stop.Kind.HELD, cause);
     }
 
-    /** Returns what an operator would leave out. */
+    /** Describes what an operator would leave out by abandoning the held part. */
     private String subjectOf(Throwable cause) {
         var open = journal.openEffects();
         var call = describe(open.isEmpty() ? failedCalls(cause) : open, "");

@@ -20,7 +20,7 @@ import dev.parvi.protobuf.ProcessState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Keeps the delivery of the event that has begun a turn open until that turn is over. Runs the turn if no other node does. */
+/** An event begins each turn. This class keeps the delivery of that event open until the turn is over, and runs the turn if no other node does. */
 final class TurnWatch {
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
@@ -57,7 +57,10 @@ final class TurnWatch {
         });
     }
 
-    /** Returns the owner's answer to {@code .Progress}. The feed can have an event before its owner has the acknowledgement, so an earlier answer does not count. */
+    /**
+     * Returns the owner's answer to {@code .Progress}. The feed can deliver an event before the store has acknowledged it to the owner. So the query
+     * is repeated until the answer includes the delivered event.
+     */
     static CompletableFuture<CommandOutcome.Completed> progressOf(EntityType<?, ?> type, DeliveryContext context) {
         var query = Calls.own(type, context.id(), ".Progress", Empty.getDefaultInstance());
         return CommandRetries.ask((TurnHost) context.sender().workerHost(), query, context.revision())
@@ -75,7 +78,8 @@ final class TurnWatch {
                 .thenCompose(state -> {
                     var hold = state.getHold();
                     if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
-                    // A force accepts the difference that the operator has seen, and continues after a crash.
+                    // A force applies only to the difference that the operator has seen, which is the stored hold. If a
+                    // crash has interrupted a forced turn, the state has no hold, and the force still applies.
                     var isForced = context.isForced()
                             && (state.hasHold() ? hold.getReason() == HoldReason.CODE_DIFFERS : state.getWasForced());
                     var mayRepeat = context.isForced() && hold.getReason() == HoldReason.MISUSE;
@@ -92,7 +96,10 @@ final class TurnWatch {
         return running;
     }
 
-    /** The event of a cancellation waits behind the held turn, and the children must not go on meanwhile. */
+    /**
+     * Returns the state from which the turn runs. If the process is held and cancelled, this first cancels its children. The event of the
+     * cancellation is delivered only after the held turn, and the children must not go on until then.
+     */
     private ProcessState stateToResume(long place) {
         var state = (ProcessState) delivery.stateAt(place);
         if (state.hasHold() && state.getCancelRequested())
@@ -103,7 +110,7 @@ final class TurnWatch {
         return state;
     }
 
-    /** A turn has time limits of its own. */
+    /** Restarts the time limit of the delivery for as long as the turn runs, because a turn has time limits of its own. */
     private void keepOpen(CompletableFuture<Void> running) {
         context.onProgress();
         if (!running.isDone()) host.after(PAUSE_MAX, () -> keepOpen(running));

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
  * Finds the <i>site</i> of the wait that the current thread begins. For each method between the function and the wait, the site says which of its calls of
  * the next method is under way. So it survives most edits, but not one that adds, removes or swaps such calls. Thread-safe.
  *
- * <p>Sites are stored. A change of their hashes would hold the waiting processes whose durations change afterwards.
+ * <p>Journals store sites, so their hashes must not change. Otherwise a stored site would no longer match, and a later change of a duration would
+ * hold the processes that are in that wait.
  */
 final class WaitSites {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -57,7 +58,10 @@ final class WaitSites {
         return new Site(frames, isListed);
     }
 
-    /** Parvi's own methods, the generated ones and the JDK's change with their releases. */
+    /**
+     * Returns whether a frame is in the author's code. A site leaves out Parvi's methods, generated methods and the JDK's, because their releases
+     * change them.
+     */
     private static boolean isOfAuthor(StackWalker.StackFrame frame) {
         var type = frame.getDeclaringClass();
         return type.getClassLoader() != null
@@ -93,7 +97,8 @@ final class WaitSites {
 
     private static boolean areSame(WaitSite.Frame recorded, WaitSite.Frame now) {
         if (recorded.getCallee() != now.getCallee()) return false;
-        // Arguments that no other call has identify the wait, as after a change of a setting.
+        // If the arguments in the code are unchanged and no other call has them, they identify the wait. That is the
+        // case if only a setting has changed the time.
         var own = recorded.getArguments(recorded.getOrdinal());
         if (now.getArguments(now.getOrdinal()) == own
                 && Collections.frequency(recorded.getArgumentsList(), own) == 1
@@ -105,7 +110,7 @@ final class WaitSites {
                 && !hasMoved(now, recorded);
     }
 
-    /** Returns whether the arguments of the wait in one code have gone to another call in the other code. */
+    /** Returns whether the arguments that the wait has in {@code from} belong to another call in {@code to}. */
     private static boolean hasMoved(WaitSite.Frame from, WaitSite.Frame to) {
         var own = from.getArguments(from.getOrdinal());
         return to.getArguments(to.getOrdinal()) != own
@@ -113,7 +118,10 @@ final class WaitSites {
                         .anyMatch(n -> to.getArguments(n) == own && from.getArguments(n) != own);
     }
 
-    /** Returns how many later calls of the same kind the code has with other arguments. This wait may have been added before one of them. */
+    /**
+     * Returns how many later calls of the same kind the code has with other arguments. Each of them could be the recorded wait, if a release has
+     * added this wait before it.
+     */
     static long countLater(List<WaitSite.Frame> site) {
         return site.stream()
                 .flatMap(frame -> frame.getArgumentsList().stream()

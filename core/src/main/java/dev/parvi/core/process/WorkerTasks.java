@@ -51,7 +51,10 @@ public final class WorkerTasks implements Executor {
     /** A search loads this many processes at a time. */
     private static final int RECOVERED_AT_ONCE = 16;
 
-    /** With fewer tasks, a replay costs less than keeping the states of all processes in the queues. */
+    /**
+     * A process with at least this many tasks shares one {@link CheckedTasks} among them. Sharing keeps the state in memory while the tasks are
+     * queued, and for fewer tasks a replay for each costs less.
+     */
     private static final int SHARED_FROM = 3;
 
     /** An attempt that outlives its worker gets no events, and asks this often whether it is cancelled. */
@@ -72,7 +75,7 @@ public final class WorkerTasks implements Executor {
     private static final class Entry {
         final Map<Integer, TaskAttempt> byPlace = new TreeMap<>();
 
-        /** No earlier answer of the process counts. */
+        /** The highest known revision of the process. An answer with a lower revision is outdated, and the query is repeated. */
         long revision;
 
         boolean isReading;
@@ -99,7 +102,10 @@ public final class WorkerTasks implements Executor {
                 : Optional.empty();
     }
 
-    /** Takes an event before its delivery. A checkpoint may stand for the event of a wait. */
+    /**
+     * Reads the tasks of a process again if an event may have changed them. It is called before the delivery of the event. A checkpoint counts too,
+     * because it may stand for the event of a wait.
+     */
     public void onEvent(Logs.Entry entry) {
         var event = StoredCalls.eventIn(entry);
         if (Tasks.mayBeQueuedBy(event) || event.hasForgotten()) onChanged(entry.log(), entry.shownRevision());
@@ -256,7 +262,7 @@ public final class WorkerTasks implements Executor {
                                 host.observer()
                                         .warn("repeats its request for the steps of " + entity + ": "
                                                 + Failures.cause(failure));
-                                // A failover of the database may have lost that revision.
+                                // A failover of the database may have lost that revision, so the next read accepts any.
                                 entry.revision = 0;
                                 host.after(TaskCommands.FAILURE_PAUSE, () -> read(entity, entry, done));
                                 return;
@@ -292,7 +298,10 @@ public final class WorkerTasks implements Executor {
         if (entry.byPlace.isEmpty() && !entry.isReading && byProcess.remove(entity, entry)) open.decrementAndGet();
     }
 
-    /** Takes the end of an attempt. After a rejected report, a pause keeps an outdated owner from being asked without end. */
+    /**
+     * Removes an attempt that is over, and reads the tasks of its process again. If the report was rejected, the owner may be outdated and list the
+     * same step again, so a pause prevents a busy loop.
+     */
     void onOver(String entity, int place, long revision) {
         host.after(revision == 0 ? RetryPolicy.pause(1) : Duration.ZERO, () -> {
             Objects.requireNonNull(byProcess.get(entity)).byPlace.remove(place);

@@ -12,9 +12,9 @@
  * dev.parvi.process.journal}, whose {@code ProcessEvents} applies the events.
  *
  * <ol>
- *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process, a
- *       digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers. The entity is not read
- *       first: the fence of this append finds out whether the process exists ({@code NewProcesses}).
+ *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process,
+ *       a digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers. The entity is not read first: if the
+ *       process exists already, this append is fenced ({@code NewProcesses}).
  *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
  *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal}, and adds
  *       an open one. {@code JournalEffects} stores it with the command {@code .Record}, as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
@@ -24,31 +24,34 @@
  * </ol>
  *
  * <p>A large wire first waits for its approval. That unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>. The
- * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins a turn.
- * After {@code continueWith}, it has a new request instead, and empties the journal. The {@code Mailbox} of the entity decides about a signal that no wait takes.
+ * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins
+ * a turn. After {@code continueWith}, that event has a new request instead, and empties the journal. The {@code Mailbox} of the entity decides about
+ * a signal that no wait takes.
  *
  * <h2>Tasks</h2>
  *
- * <p>A step with a limit or a long time limit is a <i>task</i>, as is one from {@code startStep}. Its turn only records it, and ends with a wait
- * ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then claims it,
- * replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b> ({@code
- * TaskReports}). The function reads an outcome only after a wait has <i>closed</i> the task, so reports need not be ordered with turns.
+ * <p>A step is a <i>task</i> if it has a limit or a long time limit, or comes from {@code startStep}. The turn only records the task, and ends with a
+ * wait ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then
+ * claims it, replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b>
+ * ({@code TaskReports}). The function reads an outcome only after a wait has <i>closed</i> the task, so reports need not be ordered with turns.
  *
  * <h2>The end of a run</h2>
  *
- * <p>{@code RunEffects} notes which effects the function has taken, kept or undone. Before the run ends, it marks the calls of all others, and the
- * entity keeps them beyond the run ({@code Unsettled}). At the end of the process, the entity adds the unused signals. Before a next run, the event <b>counted</b> adds the steps to {@code EarlierUses}, from which
- * their next keys follow. {@code Races} decides when such a count is too little to tell two steps apart.
+ * <p>{@code RunEffects} notes which effects the function has taken, kept or undone. Before the run ends, it marks the calls of all other effects as
+ * unsettled, and the entity keeps those beyond the run ({@code Unsettled}). At the end of the process, the entity adds the unused signals. Before the
+ * next run begins, the event <b>counted</b> adds the steps of this run to {@code EarlierUses}. The count is part of a step's key, so a step that the
+ * next run repeats gets a new key. {@code Races} decides when the count is not enough to distinguish two steps.
  *
  * <h2>Failures</h2>
  *
  * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity
  * rejects it if there are more. A second runner can therefore only repeat open calls, with their keys.
  *
- * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches each
- * turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event that
- * begins a turn counts as handled when the turn is over, and is the origin of its commands. Removals thus keep the outcomes that an open call needs,
- * and a held process is retried and listed like any held event. Most turns are over when the worker reads them, and it passes their events without a delivery.
+ * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches
+ * each turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event
+ * that begins a turn counts as handled when the turn is over, and is the origin of its commands. Removals keep the outcomes of commands whose origin
+ * is not handled yet, so an open call still finds its outcome. A held process is retried and listed like any held event. Most turns are already over
+ * when the worker reads their events, and the worker then skips the delivery.
  *
  * <h2>Changed code</h2>
  *
@@ -56,10 +59,12 @@
  * Nothing takes effect before it has met all of them. Otherwise the process is held, as it is for a bug, a limit or a misuse. All of these unwind the
  * function with a {@code Stop}, so only a decision of the business reaches it as a {@code Rejection}.
  *
- * <p>The time of a wait may differ, if {@code ChangedWaits} finds that it is still the same wait. Its deadline is in the state, and stays.
+ * <p>The time of a wait may differ, if {@code ChangedWaits} finds that it is still the same wait. The wait then keeps the deadline that is in the
+ * state.
  *
- * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal has
- * the function's failure with their number, and no release can revoke it. An operator can abandon the part that is held; the next one then follows.
+ * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal
+ * records the failure of the function with the number of its compensations, and no release can revoke that failure. An operator can abandon the part
+ * that is held; the next one then follows.
  *
  * <p>An operator can also <i>force</i> code that differs. The recorded calls that it has not made become <i>optional</i>: it may make them later, and
  * then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and {@code Compensations}
@@ -67,9 +72,9 @@
  *
  * <h2>The earlier form</h2>
  *
- * <p>In a history without a journal, a turn is the delivery of the event <b>started</b> or <b>resumed</b>, and stores its calls at its end. {@code
- * DeliveryEffects} completes such turns. No node begins one. A process changes to the journal between two turns, and keeps
- * its keys and random numbers, because it has no name.
+ * <p>A history without a journal has the <i>earlier form</i>. There, a turn is the delivery of the event <b>started</b> or <b>resumed</b>, and stores
+ * its calls at its end. No node begins such a turn, but {@code DeliveryEffects} completes those that are under way. The process changes to the
+ * journal between two turns. It has no name, so it keeps the earlier formulas for its keys and random numbers.
  */
 @NullMarked
 package dev.parvi.core.process;
