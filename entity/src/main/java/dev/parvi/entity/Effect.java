@@ -58,6 +58,10 @@ public sealed interface Effect<R extends Message> extends NoteEffect<R> permits 
          * remains, so they must remove from it what has to go. The type needs the option {@code keep} or {@code expire_after}.
          *
          * <p>This method does not throw. If the type has neither option, or there are no events, the command is rejected and stores nothing.
+         *
+         * <p>The replies of all earlier commands are removed at once, so even a prompt retry gets {@code key-expired}. The method name, time, sender
+         * and key hash of each earlier command are removed after the time {@code keep}. If the type has no such time, they are removed after
+         * {@code expire_after}, or else never.
          */
         public Events<S> thenForget() {
             return new Events<>(events, true);

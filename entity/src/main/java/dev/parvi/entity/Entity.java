@@ -40,7 +40,12 @@ public abstract class Entity<S extends Message, E extends Message> {
         throw new UnsupportedOperationException(type() + " has no alarm");
     }
 
-    /** Calls the entity's method for this event. Throws if this release does not know the event. */
+    /**
+     * Calls the entity's method for this event. Throws if this release does not know the event.
+     *
+     * <p>To replace an event, keep the old event in the {@code .proto}. In its event method, build the new events and call their methods, so that the
+     * rest of the entity handles only new events. Consumers still receive the old event, and can convert it in the same way.
+     */
     protected abstract S apply(S state, E event);
 
     /** Calls the entity's method for a checkpoint from before the option {@code former_state} had its fields. */

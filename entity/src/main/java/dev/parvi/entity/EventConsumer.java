@@ -18,6 +18,13 @@ import dev.parvi.protobuf.threads.ThreadRole;
  *
  * <p>Extend the generated class, not this one. The build lists your class in {@code META-INF/services/dev.parvi.entity.EventConsumer}.
  *
+ * <p>An event usually arrives within milliseconds. If a message between nodes is lost, it takes up to a second, or about five seconds on Cassandra.
+ *
+ * <p>When a node joins or stops, the workers of a consumer can move to other nodes. A worker first finishes its running deliveries, so one slow
+ * delivery delays all its events and scheduled commands. A delivery that is still running after 15 seconds is repeated on the new node.
+ *
+ * <p>A worker can have held events for about 20,000 entities. Beyond that, all its other entities wait too.
+ *
  * @param <E> the event message
  */
 public abstract class EventConsumer<E extends Message> {
@@ -27,6 +34,12 @@ public abstract class EventConsumer<E extends Message> {
     /**
      * Returns the name under which the store keeps the position of this consumer. The default is the name of the class in kebab-case. A
      * consumer with a new name starts from the beginning, so return the old name after you rename the class.
+     *
+     * <p>The scheduled commands of a removed consumer are not sent, but stay in the store with its position. A node therefore refuses a later release
+     * that has a consumer of that name again. To let the consumer continue and send those commands, add its entity type to
+     * {@code parvi.node.accepted-changes} for one start.
+     *
+     * <p>The build misses a renamed consumer if its name is computed, or if its entity is in another project. A starting node still detects it.
      */
     public String name() {
         return ConsumerNames.ofClass(getClass().getSimpleName());
@@ -55,6 +68,9 @@ public abstract class EventConsumer<E extends Message> {
      * this entity before.
      *
      * <p>If a consumer does not override this method, such an entity is held. Override it with an empty body if the events do not matter.
+     *
+     * <p>After a reset, the consumer may already have done such work for this entity. Parvi then ends this method at its first command or step that
+     * was not recorded before, so write to a read model first.
      */
     protected void startedFromState(EventContext context) throws Exception {}
 

@@ -16,6 +16,29 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>The wrong line creates a separate limit for each tenant, so nothing limits their calls together.
+ *
+ * <p>A release can add, change or remove a limit while processes are running. The setting {@code parvi.limits} and the environment variable
+ * {@code PARVI_LIMITS} override the numbers in the code. If nodes have different numbers in their settings or code, the lower numbers apply. A pause
+ * by {@code parvi limits NAME --pause} survives a rolling update, but ends when all nodes have stopped, or when {@code parvi dev} reloads.
+ *
+ * <p>A cluster can have 100 limit names. Each node runs up to 256 attempts for each name at once, besides the attempts that have timed out.
+ * {@code parvi limits} also lists parallel and long steps that have no limit. For a process type {@code wire}, they appear as {@code wire-process}
+ * and {@code wire-process-long}.
+ *
+ * <p>When the step of a consumer waits for a permit, Parvi ends the consumer's method by throwing an {@link Error}. With the permit, the method
+ * starts again, so the code before the step runs again too. Meanwhile, later events of the same entity wait.
+ *
+ * <h2>When a node fails</h2>
+ *
+ * <p>Waiting steps survive a failure, but the limit may be exceeded for a short time:
+ *
+ * <ul>
+ *   <li>If a node crashes, the other system may still be working on that node's requests, and so see up to twice {@link #atOnce}.
+ *   <li>The oldest node grants the permits. If it stops or crashes, no attempt begins for some seconds. One period may then exceed the rate by one
+ *       attempt, plus the attempts that the rate allows in 0.1 s.
+ *   <li>If a node is frozen or cut off, and is removed, its attempts run beside the new attempts until it exits: up to twice {@code atOnce}. If the
+ *       oldest node is among the removed nodes, each of them may also begin up to 32 waiting steps, at the rate of the limit.
+ * </ul>
  */
 public final class Limit {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
@@ -79,6 +102,10 @@ public final class Limit {
 
     /**
      * Returns a limit under which this many attempts begin in any such period, evenly spread. A limit has only one rate.
+     *
+     * <p>Slow attempts lower the rate, because Parvi assumes that they have reached the other system late. If attempts take on average 200 ms longer
+     * than the quickest recent attempt, {@code perSecond(20)} allows about 16 a second. The other system can still see more than the rate, because a
+     * delayed request may arrive in a later period.
      *
      * @throws IllegalArgumentException if the number is not from 1 to 1,000,000, the period is not from 1 ms to a day, or this limit already has a
      *     rate

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A list of the entities of a type, by indexed fields of their states: {@code DriverClient.of(context).list().where("free", true).ids()}. It
  * needs a condition or an order. Immutable; each method that adds something returns a new query.
+ *
+ * <p>Missing values sort first, and NaN sorts last. Neither matches any range. Strings are sorted by code point, using only their first 400 bytes.
  */
 public final class ListQuery {
     private static final int PAGE_LIMIT = 100;
@@ -79,6 +81,8 @@ public final class ListQuery {
     /**
      * Returns all ids, each once, or the first ones if a {@link #limit} is set. Without a limit, the future fails with an {@link
      * IllegalStateException} if there are more than 10,000, or if they have more than 1 MB.
+     *
+     * <p>On SQLite and PostgreSQL, the ids reflect a single moment.
      */
     public CompletableFuture<List<String>> ids() {
         return client.list(request)
@@ -94,6 +98,9 @@ public final class ListQuery {
      * has no index. In a consumer or a handler of records, a page has no id of the pages before it. Elsewhere, an entity that moves in the index
      * may be on two pages.
      *
+     * <p>So if other code sends a command that changes an indexed field to each entity, it must remember the ids that it has seen, and skip them. A
+     * cursor that is kept for a later event is valid only in the store that has issued it.
+     *
      * @param cursor empty for the first page, then {@link Page#next}
      */
     public CompletableFuture<Page> page(String cursor) {
@@ -103,6 +110,8 @@ public final class ListQuery {
     /**
      * Returns the reply of each entity of {@link #ids}, by id and in that order: {@code tickets.list().where("buyer", name).with(tickets::get)}.
      * An entity that is deleted meanwhile is left out, and any other failure fails the result.
+     *
+     * <p>The replies may be newer than the list. Consumers and processes cannot use this method.
      */
     public <R> CompletableFuture<Map<String, R>> with(Function<String, CompletableFuture<R>> query) {
         if (client instanceof EventContext || client instanceof RecordedClient)
@@ -132,12 +141,28 @@ public final class ListQuery {
         return Collections.unmodifiableMap(ordered);
     }
 
-    /** Counts all entities that meet the conditions, and adds up these fields. The order and the limit do not apply. */
+    /**
+     * Counts all entities that meet the conditions, and adds up these fields. The order and the limit do not apply.
+     *
+     * <p>A missing value adds nothing. The result reflects a single moment, except on Cassandra. On an SQL store, plain counts are fastest, because
+     * sums and repeated fields read every index entry. Consumers, processes and Kafka handlers cannot use totals.
+     *
+     * <p>The request is refused if a sum has NaN or infinity, or if it covers more than a million index entries. With a repeated field or on
+     * Cassandra, the limit is 100,000 entries. For larger totals, let a consumer add the values up in an entity with retention.
+     */
     public CompletableFuture<Sums> totals(String... sums) {
         return client.totals(request, "", List.of(sums));
     }
 
-    /** Like {@link #totals}, with a group for each value of a field. */
+    /**
+     * Like {@link #totals}, with a group for each value of a field.
+     *
+     * <p>Entities that lack the field form a group without a value. If the field is repeated, an entity counts in the group of each element, and an
+     * entity without elements is not counted at all. An SQL store reads every index entry, unless the field directly follows the conditions in the
+     * index.
+     *
+     * <p>The request is refused if it has more than 1,000 groups, or a group whose text is longer than 400 bytes.
+     */
     public CompletableFuture<Sums> totalsBy(String field, String... sums) {
         return client.totals(request, field, List.of(sums));
     }
@@ -146,7 +171,7 @@ public final class ListQuery {
      * The totals of some entities.
      *
      * @param sums by the names that the query has given
-     * @param groups in the order of their values, each as in a parameter of a list. That of entities without a value has the key null
+     * @param groups in the order of their values, each as in a parameter of a list. The group of entities without a value has the key null
      */
     public record Sums(long count, Map<String, BigDecimal> sums, Map<@Nullable String, Sums> groups) {}
 

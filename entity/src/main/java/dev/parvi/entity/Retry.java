@@ -70,6 +70,11 @@ public final class Retry {
      * Returns a policy under which an attempt that takes longer is interrupted, and counts as failed. A process allows up to 7 days, and a consumer
      * 50 seconds.
      *
+     * <p>An interrupt does not end a read from a plain socket, so give each connection a time limit for reads. Otherwise the attempt hangs, and still
+     * counts for {@link Limit#atOnce}. Without that limit, further attempts begin until the step has half of the node's places for hanging attempts.
+     * Steps of that name then wait until connections close or the node restarts. A node has 256 to 8,192 places, as its heap, its memory and its
+     * limits of files and threads allow.
+     *
      * @throws IllegalArgumentException if the time is not from 1 ms to 7 days
      */
     public Retry within(Duration timeout) {

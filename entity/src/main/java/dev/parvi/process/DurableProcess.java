@@ -15,6 +15,8 @@ import java.util.Optional;
  * The base class of all generated process classes. One instance runs all processes of its type on many threads, so it must not keep any state.
  * Wherever Parvi takes consumers, it takes a process, and adds its entity.
  *
+ * <p>In the output of {@code parvi consumers}, the process type {@code wire} appears as {@code wire-process}.
+ *
  * @param <Q> the request of the rpc {@code Run}
  * @param <R> its reply
  */

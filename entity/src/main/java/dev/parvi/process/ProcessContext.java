@@ -43,6 +43,12 @@ import java.util.random.RandomGenerator;
  *
  * <p>A method without a documented exception throws none for valid arguments. The context that Parvi passes to a function implements all methods
  * that are declared here; their default bodies exist for test doubles.
+ *
+ * <p>Do not put a retry loop around a call through this context. Parvi retries the call itself, and applies each repetition in a loop as a new
+ * command.
+ *
+ * <p>A held process might not react to a cancellation until it can continue. It then finishes the calls that it had begun, stops before its next
+ * command, step or wait, and runs its compensations. If the function has no further call, the process completes instead.
  */
 public interface ProcessContext extends EntityClient, Steps {
     /** Returns the id of the process. */
@@ -58,6 +64,8 @@ public interface ProcessContext extends EntityClient, Steps {
      * var due = process.now().plusSeconds(60);  // right
      * var due = Instant.now().plusSeconds(60);  // wrong: each replay gets another time
      * }</pre>
+     *
+     * <p>The time does not advance while the function runs. A step with a {@link dev.parvi.entity.Limit} and a long step count as waits.
      */
     Instant now();
 
@@ -66,6 +74,8 @@ public interface ProcessContext extends EntityClient, Steps {
      * the numbers, so take codes and tokens from {@link #secret}.
      *
      * <p>Drawing a number in a step or on another thread holds the process.
+     *
+     * <p>The numbers change if a restore changes the order of the runs that {@link #continueWith} begins.
      */
     RandomGenerator random();
 
@@ -142,6 +152,8 @@ public interface ProcessContext extends EntityClient, Steps {
      * process.startChild(() -> BookingClient.of(process).run(id, request), booked -> rooms.blocking().release(booked.getRoom(), stay));
      * }</pre>
      *
+     * <p>In the undo, send commands with a blocking client, so that a rejection is thrown and not lost.
+     *
      * @param undo is no step, but code like a {@linkplain #onFailure compensation}: it calls other systems through steps, and must wait for its commands
      */
     default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run, Consumer<? super T> undo) {
@@ -188,6 +200,23 @@ public interface ProcessContext extends EntityClient, Steps {
      * process.sleep(Duration.ofDays(1));  // right
      * Thread.sleep(86_400_000);           // wrong: the process is held after about a minute
      * }</pre>
+     *
+     * <p>A wait must never take the deadline of another wait. So Parvi records which call in the code has begun each wait, and holds a process whose
+     * wait has another duration and may be another wait. This applies to all waits with a time, in these cases:
+     *
+     * <ul>
+     *   <li>An edit has changed the duration, and has also added, removed or swapped calls of the same kind, or has moved the wait to another method.
+     *       Release such an edit behind a {@linkplain #isAfter marker}, and change the duration when the older processes have ended.
+     *   <li>The duration is an element of a list, which may have got another element before it.
+     *   <li>The wait has gained or lost its time, or another of its several times is now the earliest.
+     *   <li>The journal has not recorded the call of the wait, and the wait is a sleep, or the code waits for the same signal again further down.
+     * </ul>
+     *
+     * <p>For each such hold, the log of a starting node and {@code parvi verify} name the old and the new duration. If nothing else has changed,
+     * {@code parvi processes TYPE/ID --force} continues the process with its recorded deadline.
+     *
+     * <p>Use a marker to remove the first of two waits for one signal. Otherwise a process that is in the first wait, and whose journal has not
+     * recorded the call, ends the second wait at the deadline of the first.
      */
     void sleep(Duration time);
 
@@ -205,6 +234,8 @@ public interface ProcessContext extends EntityClient, Steps {
      *
      * <p>It does not throw the failure of a task; {@link Task#join} does. The process is held if there is no argument, or if a signal or task
      * belongs to another process.
+     *
+     * <p>Any wait for a signal can return a signal that has arrived after its timeout, for example while all processes were paused.
      */
     default First first(Awaitable... any) {
         throw new UnsupportedOperationException("this context cannot wait for the first of several");
@@ -236,6 +267,13 @@ public interface ProcessContext extends EntityClient, Steps {
      *
      * <p>The process is held if the request has another type or more than 448 KiB, or if a compensation calls this method.
      *
+     * <p>A caller that retries {@code Run} sends its original request, and gets the result when the process ends. Give each child of each run a new
+     * id, because running the same child again holds the process. To read the result of a child again, use {@code get}.
+     *
+     * <p>Parvi erases the events of finished runs when the process has not called this method for a day, and otherwise once a week. A client that
+     * then retries an old {@code Run} or signal gets {@code key-expired}. Give the process type the option {@code keep}, or a record of each old
+     * idempotency key stays for ever.
+     *
      * @param request of the same type as the request of {@code Run}
      * @throws dev.parvi.entity.StepFailed if a step that it joins has given up; see {@link Task}
      * @throws dev.parvi.entity.Rejection if a task that it joins was rejected
@@ -244,7 +282,12 @@ public interface ProcessContext extends EntityClient, Steps {
         throw new UnsupportedOperationException("this context cannot continue");
     }
 
-    /** Returns a log that begins each line with the id of the process, and is silent while the function is replayed. Steps may use it too. A text with values is a {@link java.text.MessageFormat}. */
+    /**
+     * Returns a log that begins each line with the id of the process, and is silent while the function is replayed. Steps may use it too. A text with
+     * values is a {@link java.text.MessageFormat}.
+     *
+     * <p>After a crash or a hold, the last lines may be repeated.
+     */
     default System.Logger log() {
         return System.getLogger(ProcessContext.class.getName());
     }
@@ -259,6 +302,9 @@ public interface ProcessContext extends EntityClient, Steps {
      * process.all(ids, id -> AccountClient.of(process).deposit(id, request));                    // right
      * ids.parallelStream().forEach(id -> AccountClient.blocking(process).deposit(id, request));  // wrong: other threads
      * }</pre>
+     *
+     * <p>Register the compensation of each call in a callback of its future. Otherwise a child that has completed is reported as unsettled if this
+     * method does not return.
      *
      * @param call uses clients that do not block, such as {@code AccountClient.of(process)}. Callbacks of their futures may register compensations
      * @throws dev.parvi.entity.Rejection the first one that has failed a future
@@ -286,6 +332,12 @@ public interface ProcessContext extends EntityClient, Steps {
      * keep the replies.
      *
      * <p>A visit that registers a compensation, sets the status or waits for a process holds the process.
+     *
+     * <p>A visit returns the future of its command, or uses a blocking client. Do not call {@code join} on a {@code CompletableFuture.allOf} in a
+     * visit: the function would hang, and the process would be held.
+     *
+     * <p>A cancellation does not interrupt the visits. To make them reversible, register one compensation for all of them. It needs to know which
+     * entities were changed: return their ids through {@link #collect}, or let each entity store which process has changed it.
      *
      * @param visit only sends commands and queries. A replay skips it, so it must not change variables: use {@link #collect}
      * @throws dev.parvi.entity.Rejection after all visits, if it has failed the future of a visit
@@ -329,6 +381,12 @@ public interface ProcessContext extends EntityClient, Steps {
     /**
      * Marks a change of the code: {@code if (process.isAfter("fraud-check")) ...}. Returns false if the process has passed this place with code that
      * lacked the marker. Each run gets one answer for each name. To change the later passes of a loop, add the pass: {@code "tax-" + period}.
+     *
+     * <p>After {@link #continueWith}, it returns true for every name. To keep the earlier answer, pass it in the next request:
+     * {@code next.setHasDeposit(process.isAfter("deposit"))}.
+     *
+     * <p>If the marker chooses which provider a step calls, add the provider to the input of the step. After a rollback, Parvi then holds the
+     * processes that have used the new provider. Otherwise they would silently continue with the old provider.
      */
     boolean isAfter(String change);
 

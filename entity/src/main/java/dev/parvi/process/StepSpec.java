@@ -20,6 +20,48 @@ import org.jspecify.annotations.Nullable;
  *         .undo(charge -> provider.revoke(charge.key())));
  * }</pre>
  *
+ * <h2>Keys</h2>
+ *
+ * <p>The key of a step has 32 hexadecimal digits. It follows from the id, principal and request of {@code Run}, and from the name and input of the
+ * step. Steps with the same name and input, in one run or in several, have keys that differ only by a counter.
+ *
+ * <p>After 10,000 steps with different names or inputs, over all runs, a process switches to a new series of keys. If a restore goes back past that
+ * switch, a repeated step may get another key, and charge twice. {@code parvi lost} marks such steps.
+ *
+ * <h2>Repeated steps</h2>
+ *
+ * <p>After a restore, signals can arrive in another order, so two steps with the same name and input could get each other's key. A step that repeats
+ * an earlier name and input therefore holds the process, if the process has waited twice for a signal or for the first of several tasks. Within one
+ * run, the step may repeat if all its passes follow the same wait, or all follow waits for signals that have timed out, as reminders do.
+ *
+ * <p>Otherwise, give each pass an {@link #input} that names its subject, such as the invoice. The counter of a loop would only hide the fault. A new
+ * input is a change of the code. So if running processes have already passed the step in their current run, use a marker for each pass:
+ *
+ * <pre>{@code
+ * if (process.isAfter("input-" + invoice)) process.step("charge", invoice, charge);
+ * else process.step("charge", charge);
+ * }</pre>
+ *
+ * <p>A new input also changes the key. So if the held step may have run before a restore, use {@code parvi processes TYPE/ID --force} instead, which
+ * runs it with the counter.
+ *
+ * <h2>Interrupts</h2>
+ *
+ * <p>An attempt is interrupted in these cases:
+ *
+ * <ul>
+ *   <li>Its time limit is over. Another attempt follows. If the code does not notice the interrupt, as in a blocking socket, Parvi uses its late
+ *       result, unless the step already has a result or has given up. The attempt may still be running when the compensations start.
+ *   <li>Its process is cancelled. If the code ignores the interrupt, the compensations start anyway after about ten seconds. A cancellation does not
+ *       interrupt a call of {@code process.step} that may take at most 50 seconds and has no {@link dev.parvi.entity.Limit}.
+ *   <li>Its node stops, as in a rolling update. A long step is then interrupted after five seconds, and does not use up an attempt. Another node
+ *       repeats it with the same key. It starts over unless it has {@linkplain ProcessContext#recordProgress recorded its progress}.
+ * </ul>
+ *
+ * <p>Parvi discards a value that the code returns after it has caught an {@link InterruptedException}, or within 250 ms of the interrupt, because
+ * that value may mean "failed". If the code checks {@code Thread.isInterrupted()} or catches a {@code ClosedByInterruptException}, end it with an
+ * exception.
+ *
  * @param <T> the type of its result
  */
 public final class StepSpec<T> {

@@ -26,6 +26,15 @@ public interface Steps {
      *
      * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB.
      *
+     * <p>The code throws a {@code StepFailed} or a {@code Rejection} to declare that this attempt has had no effect. The step then gives up, and
+     * counts as {@linkplain StepOutcome#isRefused refused} if that was its only attempt. Two rejections are treated differently:
+     *
+     * <ul>
+     *   <li>If the code does not catch the rejection of its own query, this method throws a {@code StepFailed}, and the step does not count as
+     *       refused.
+     *   <li>If the rejection has a code that only Parvi may use, such as {@code DELETED}, the step is retried.
+     * </ul>
+     *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
      * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
@@ -43,6 +52,9 @@ public interface Steps {
      * }</pre>
      *
      * <p>It does not throw the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
+     *
+     * <p>To find the code of a task, Parvi may replay the function. If the function then throws, the process is held, and Parvi retries the task at
+     * least once a minute.
      */
     default <T> Task<T> startStep(StepSpec<T> step) {
         throw new UnsupportedOperationException("this context has no tasks");

@@ -25,7 +25,14 @@ public non-sealed interface Task<T> extends Awaitable {
      *
      * <p>It does not throw the failure of the task. If the undo fails, the process is held.
      *
-     * @return false if the effect may stand, because the task has no undo. Call {@link #join} then: it returns the result, or throws a failure for
+     * <p>The effect may stand in two cases:
+     *
+     * <ul>
+     *   <li>The task has no undo, and has succeeded or has an unknown outcome.
+     *   <li>The task is a child that leaves unsettled effects, or effects from before a {@link ProcessContext#continueWith}.
+     * </ul>
+     *
+     * @return false if the effect may stand. Call {@link #join} then: it returns the result, or throws a failure for
      *     {@link ProcessContext#keep}. Otherwise the effect is reported as unsettled
      */
     boolean cancel();

@@ -63,7 +63,12 @@ public final class EntityScenario<S extends Message, E extends Message> {
         return this;
     }
 
-    /** Moves the time of the following commands forward. With retention, events are removed and the entity expires as this time passes. Alarms run at their times, and {@link #thenEvents} checks their events. */
+    /**
+     * Moves the time of the following commands forward. With retention, events are removed and the entity expires as this time passes. Alarms run at
+     * their times, and {@link #thenEvents} checks their events.
+     *
+     * <p>An alarm that fails also fails the test.
+     */
     public EntityScenario<S, E> after(Duration pause) {
         return at(now.plus(pause));
     }

@@ -39,7 +39,12 @@ public final class InMemoryEntities implements EntityClient {
         return new InMemoryEntities(new MemoryNode(clock, List.of(entities), event -> {}));
     }
 
-    /** Adds consumers and processes, which receive all later events. An exception of a consumer is thrown to the caller of the command. */
+    /**
+     * Adds consumers and processes, which receive all later events. An exception of a consumer is thrown to the caller of the command.
+     *
+     * <p>A failed step of a consumer is retried at once. A failed step of a process is retried only by {@link #advance}. Limits on steps apply as on
+     * a node.
+     */
     public synchronized InMemoryEntities with(EventConsumer<?>... more) {
         for (var consumer : more) node.add(consumer);
         return this;
@@ -48,6 +53,9 @@ public final class InMemoryEntities implements EntityClient {
     /**
      * Lets each later attempt of the steps with this name take this long in the time of {@link #advance}. Their code runs at its start. They keep their
      * permit until its end, and lose their result if their time limit or a cancellation comes first.
+     *
+     * <p>Steps take no time by default. A step that takes time counts as a long step, so signals with the option {@code only_if_awaited} are rejected
+     * while it runs.
      */
     public synchronized InMemoryEntities stepTakes(String name, Duration time) {
         node.setStepLength(name, time);

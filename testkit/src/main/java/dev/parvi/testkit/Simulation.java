@@ -44,7 +44,64 @@ import org.jspecify.annotations.Nullable;
  *         .run(1_000);
  * }</pre>
  *
- * <p>Parvi's own guarantees are checked in every run. Not thread-safe.
+ * <p>Not thread-safe.
+ *
+ * <p>Add a fake of another system with {@link #provider}, and the consumers of your next release with {@link #nextRelease}:
+ *
+ * <pre>{@code
+ * simulation.provider(payments)  // a SimulatedProvider; the fake that your steps use calls payments.call(key, request)
+ *         .nextRelease(new TransferStepsV2());
+ * }</pre>
+ *
+ * <h2>Faults</h2>
+ *
+ * <ul>
+ *   <li>Messages are delayed, lost and repeated.
+ *   <li>A write to the store that gets no answer takes effect late, or never. In some seeds, as on Cassandra, it takes effect even after its node was
+ *       removed.
+ *   <li>Nodes pause, crash, leave and are cut off. A removed node keeps running its entities and consumers for a while, and still gets requests.
+ *   <li>The change feed is late, stalls, and repeats the latest events of an entity.
+ *   <li>Hints, which notify consumers of new events, are lost, repeated and reordered, and can cause early deliveries.
+ *   <li>Clocks jump by up to two minutes in either direction.
+ *   <li>Entities lose their memory.
+ *   <li>Consumers fail before or between their commands.
+ *   <li>Backups, standbys and exports are slow, suspended and killed.
+ *   <li>The operator imports an export, restores a backup to a time, promotes a standby or a replica that lacks the last writes, switches over,
+ *       resets consumers to the first event, and deploys the next release.
+ * </ul>
+ *
+ * <p>The operator sometimes overrides a guarantee to release held work. For example, it skips an event that the next release cannot handle as before,
+ * or abandons a cancelled process that stays held. This can break an invariant, so leave out each entity that is
+ * {@linkplain World#isResolved resolved}.
+ *
+ * <h2>What every run checks</h2>
+ *
+ * <ul>
+ *   <li>All attempts of a consumer's command get the same outcome, and no key is applied twice.
+ *   <li>An acknowledged command is stored.
+ *   <li>A request that stores no event, such as a query or a rejected command, sees every command that was acknowledged before it began. Only a retry
+ *       may get an older answer: its first outcome.
+ *   <li>No scheduled command is lost, is sent early by the clock of its node, or is sent although it was cancelled in time. A recurring command still
+ *       recurs at the end of the {@link #horizon}.
+ *   <li>No alarm is early, repeated or left out.
+ *   <li>A consumer gets the next event of an entity only after it has handled the previous event. This is not checked for consumers that receive only
+ *       new events.
+ *   <li>No event is purged before every consumer has handled it, and every purge ends.
+ *   <li>A backup, standby or export has every command that was acknowledged before the moment that it restores.
+ *   <li>A reader of the change feed misses no event.
+ *   <li>After a restore, no consumer starts over unless the operator resets it.
+ *   <li>A consumer sends the same commands each time it gets an event, unless a new release was deployed.
+ *   <li>After the faults, every command has an outcome and every event is handled.
+ * </ul>
+ *
+ * <h2>Limits</h2>
+ *
+ * <p>Replace each other system with a fake that answers at once. A consumer may wait for its commands with {@code join()}, run steps and read the
+ * state, but the simulation then runs much more slowly. Clients must not block.
+ *
+ * <p>The simulation runs a node's own code for commands, consumers, removals and backups, but replaces Pekko's clustering with a model. It leaves out
+ * HTTP, the shortcut for queries of idle entities, snapshots, the real stores and the checks of changed messages. Tests with {@code @ClusterTest}
+ * cover these parts.
  */
 public final class Simulation {
     /** The system property that replaces the seeds of {@link #run}, such as {@code 1..1000000}. */
@@ -79,7 +136,12 @@ public final class Simulation {
         return this;
     }
 
-    /** Sets all consumers of a release that some seeds deploy by a rolling update, and some of them roll back. A consumer with the same name replaces the old one. */
+    /**
+     * Sets all consumers of a release that some seeds deploy by a rolling update, and some of them roll back. A consumer with the same name replaces
+     * the old one.
+     *
+     * <p>Leave a consumer out to test its removal.
+     */
     public Simulation nextRelease(EventConsumer<?>... all) {
         nextRelease = List.of(all);
         return this;
@@ -94,6 +156,8 @@ public final class Simulation {
     /**
      * Sets one action of a client, which each seed calls two to eight times. Its commands and queries are repeated until they have an outcome. It must take all
      * random numbers from its argument, and must not wait for a future.
+     *
+     * <p>Use few ids, so that actions compete for the same entity. Call {@code delete} to test deletions.
      */
     public Simulation clients(BiConsumer<EntityClient, RandomGenerator> action) {
         clients = action;

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * logs is kept.
  *
  * <p>The annotation applies to all tests of a class, or to a single test.
+ *
+ * <p>A test fails if the start of its nodes stalls for three minutes. On a busy machine, nodes may also remove each other for being slow, so give
+ * them more time in {@link #settings}. Without JUnit, call {@code TestCluster.start(folder, 3, List.of())}.
  */
 @Documented
 @Inherited
@@ -38,14 +41,27 @@ public @interface ClusterTest {
     boolean ownStore() default false;
 
     /**
-     * The requirements of the faults that the test uses. {@link Needs#DISK} and {@link Needs#CLOCK} must be listed, because nodes start
-     * differently for them. If the machine does not meet a requirement, the test is skipped before any node starts.
+     * The requirements of the faults that the test uses. {@link Needs#DISK}, {@link Needs#CLOCK}, {@link Needs#STORE_LINKS} and {@link
+     * Needs#LOG_PIPES} must be listed, because nodes start differently for them. If the machine does not meet a requirement, the test is skipped
+     * before any node starts.
      */
     Needs[] needs() default {};
 
     /**
      * Whether the nodes run in the JVM of the test. They start faster, and their network can be cut without root and on any machine. Faults
      * that need processes throw an {@link IllegalStateException}. Cannot be combined with {@link #needs} of such faults.
+     *
+     * <p>The only faults in this mode are {@code kill}, {@code terminate}, {@code restart}, {@code add}, {@code remove}, {@code partition},
+     * {@code cut}, {@code bridge}, {@code ring}, {@code lose}, {@code flap}, {@code heal}, and the faults of the database server, such as
+     * {@code stopStore}. A {@link TestDouble} can replace your code.
+     *
+     * <p>Confirm important results with a JVM for each node, because nodes in one JVM behave differently:
+     *
+     * <ul>
+     *   <li>A killed node may still finish a write that it has begun.
+     *   <li>A node that is cut off still accepts connections, so the others remove it only after the time {@code stable-after}.
+     *   <li>The nodes share the heap, the clock and static fields. {@code System.exit} in an entity ends the test.
+     * </ul>
      */
     boolean inOneJvm() default false;
 

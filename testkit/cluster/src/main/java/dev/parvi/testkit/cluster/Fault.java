@@ -16,6 +16,31 @@ import org.jspecify.annotations.Nullable;
  * A fault in a cluster, or its repair, as a value. {@link TestCluster#apply} executes it. Two faults with the same notation are equal.
  *
  * <p>Except for {@link #cutStore} and {@link #delayStore}, network faults affect only traffic between nodes. Clients and the store can always reach every node.
+ *
+ * <h2>What each fault needs</h2>
+ *
+ * <p>If the machine lacks what a fault needs, the test is skipped.
+ *
+ * <ul>
+ *   <li>{@code kill}, {@code terminate}, {@code restart}, {@code add} and {@code remove} need nothing.
+ *   <li>{@code freeze}, {@code thaw} and {@code exhaustHeap} need nodes in processes of their own, on Linux or macOS.
+ *   <li>{@code partition}, {@code cut}, {@code bridge}, {@code ring}, {@code lose}, {@code flap} and {@code heal} need Linux, root and
+ *       {@code iptables}, unless the nodes run {@linkplain ClusterTest#inOneJvm in one JVM}.
+ *   <li>{@code delay}, {@code reorder}, {@code corrupt} and {@code refuse} need Linux, root, {@code iptables} and {@code NFQUEUE}.
+ *   <li>{@code cutStore} needs {@code needs = STORE_LINKS} in {@link ClusterTest}, PostgreSQL or Cassandra, Linux, root, {@code iptables} and
+ *       {@code setpriv}. {@code delayStore} also needs {@link Needs#PACKETS}.
+ *   <li>{@code blockLog} and {@code readLog} need {@code needs = LOG_PIPES} and {@code bash}.
+ *   <li>{@code starve} and {@code feed} need Linux, root and control groups.
+ *   <li>{@code losePower}, {@code fillDisk}, {@code clearDisk}, {@code failDisk}, {@code slowDisk} and {@code mendDisk} need {@code needs = DISK},
+ *       Linux, root, and the Debian packages {@code libnbd-bin} and {@code fuse3}.
+ *   <li>{@code jumpClock}, {@code driftClock} and {@code setClockRight} need {@code needs = CLOCK} and the Debian package {@code faketime}.
+ *   <li>{@code stopStore}, {@code startStore}, {@code freezeStore} and {@code thawStore} need {@code ownStore = true}.
+ *   <li>{@code killServer} and {@code freezeServer} need three Cassandra servers from {@link StoreServer#startRing}.
+ * </ul>
+ *
+ * <p>Parvi's guarantees hold under all these faults. While the disk is full or the store is unavailable, commands get a 503 or 504. If a network
+ * fault lasts, the cluster removes nodes. The loss of the oldest node is the hardest case, because that node coordinates the cluster. It need not be
+ * {@code A}: take the first name from {@link TestCluster#byAge}.
  */
 public final class Fault {
     private static final int FLAPS_MAX = 1_000;

@@ -15,6 +15,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * last test of the JVM. A test that kills or freezes nodes needs servers {@link #ofItsOwn}.
  *
  * <p>If Cassandra cannot start, for example without a JDK 17, the test fails with a message that says what is missing.
+ *
+ * <p>The extension is in {@code parvi-testkit-servers}. It needs a JDK 17, which the environment variable {@code JAVA_HOME_17} can name, and
+ * Cassandra's jars. Name their folder with {@code -Dparvi.cassandra.lib=FOLDER}. In a clone of Parvi,
+ * {@code ./mvnw -pl testkit/servers -am -Dmaven.test.skip -Dservers.phase=package package} puts the jars into
+ * {@code testkit/servers/target/cassandra}.
  */
 public final class Cassandra implements BeforeAllCallback, BeforeEachCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(Cassandra.class);
