@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The <i>actions</i> of all deliveries of one event, which are their commands, timers and steps, and the results that they have got. Each is stored before or with its effect, in one
- * log for each consumer and entity, which fences deliveries that run at the same time. Nothing is read for an event without any. Not thread-safe.
+ * Records the <i>actions</i> of all deliveries of one event, which are their commands, timers and steps, and the results that the deliveries have
+ * got. An action is stored before its effect or together with it. Each pair of a consumer and an entity has one log, whose appends fence deliveries
+ * that run at the same time. A delivery without actions does not read the log. Not thread-safe.
  */
 public final class ActionLog {
     /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
@@ -36,7 +37,7 @@ public final class ActionLog {
 
     private static final int APPENDED_RESULT_BYTES_MAX = 64 << 10;
 
-    /** A command must still fit into a message between nodes. */
+    /** The largest entry that a command carries. The command and the entry must fit into one message between nodes. */
     static final int CARRIED_BYTES_MAX = 16 << 10;
 
     private final WorkerHost host;
@@ -71,13 +72,15 @@ public final class ActionLog {
         return context.revision() + (context.startsFromState() ? OF_START : "");
     }
 
-    /** Returns what the log has in place of a method for the steps of this event. */
+    /**
+     * Returns the form of this event's key: shortened, with a name, or neither. A step has no method, so its action stores this form in that field.
+     */
     String formOfKey() {
         if (EventKeys.isShortened(context.key())) return StepRun.WITH_DIGEST;
         return EventKeys.isNamed(context.stored()) ? StepRun.WITH_NAME : "";
     }
 
-    /** Returns the key with which the step has begun, if the log has another form of key for it than this event has. */
+    /** Returns the key with which an earlier delivery has begun the step, if that key has another form than the event's key has now. */
     Optional<String> otherKeyOf(PlannedStep action) {
         if (action.getMethod().equals(formOfKey())) return Optional.empty();
         return Optional.of(
@@ -91,10 +94,11 @@ public final class ActionLog {
     }
 
     /**
-     * Returns an entry without actions for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
-     * A consumer that lacks these events starts from the state at this one, so the entry has that key.
+     * Returns the <i>fence</i> that a purge appends: an entry without actions for the first event that remains. A delivery of a removed event may
+     * already have read the log, and the fence makes its next append fail. A consumer that lacks the removed events starts from the state at the
+     * first remaining event, so the entry has the key of such a start.
      *
-     * @param place the place of the fence if the log has had only fences, which must not pass for actions; otherwise 0
+     * @param place the place of the new entry if the log has had only fences so far, otherwise 0; see {@link #followsOnlyFences}
      */
     public static EventRecord fenceBefore(Logs.Entry first, long place) {
         var fence = entry(
@@ -107,8 +111,8 @@ public final class ActionLog {
     }
 
     /**
-     * Returns the entry that records that an operator skips an event. It is removed with the event like every other. It has no action, so it must
-     * not make a log without actions look like one that has some.
+     * Returns the entry that records that an operator skips an event. Like any entry, it is removed with its event. A skip is not an action, so if
+     * the log has had no actions, the entry is marked for {@link #followsOnlyFences}.
      *
      * @param last the last entry of the log, if there is one
      */
@@ -123,7 +127,10 @@ public final class ActionLog {
         return skip.build();
     }
 
-    /** Returns whether the log has had only fences and skips up to this entry. */
+    /**
+     * Returns whether the log has had only fences and skips up to this entry. Such an entry is marked with its own place as the revision of its
+     * outcome.
+     */
     public static boolean followsOnlyFences(Logs.Entry entry) {
         return entry.event().getOutcome().getRevision() == entry.revision();
     }
@@ -164,7 +171,11 @@ public final class ActionLog {
                                 .thenApply(hasOthers -> () -> onRead(stored, found, hasOthers))));
     }
 
-    /** A replaced worker may still deliver an event that was removed with its actions. Events are removed first, so they are read last. */
+    /**
+     * Reads the entries of this event. A replaced worker may still deliver an event that a purge has removed with its actions, so the method fails if
+     * the entries may be gone. A purge removes events before their actions, so an event that still exists after the entries were read shows that they
+     * are complete.
+     */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
         var event = context.stored();
         return host.store()
@@ -226,7 +237,10 @@ public final class ActionLog {
         return recorded.contains(action);
     }
 
-    /** Returns whether the consumer gets the state of an entity whose events it has had with actions, which must not take effect a second time. */
+    /**
+     * Returns whether the consumer starts from the state of the entity, although it has already had actions for other events of that entity. These
+     * actions must not take effect a second time.
+     */
     boolean startsAgain() {
         return context.startsFromState() && hasOtherEntries && !context.isRepeatable();
     }
@@ -241,7 +255,10 @@ public final class ActionLog {
         return isRenumbered;
     }
 
-    /** Records that this delivery has completed an action without a difference. Returns whether another delivery has stored it. */
+    /**
+     * Records that this delivery has completed the action, and that it did not differ from earlier deliveries. Returns whether another delivery has
+     * stored the action.
+     */
     boolean onRepeated(PlannedStep action) {
         repeated.add(action);
         return missing.remove(action);
@@ -277,14 +294,15 @@ public final class ActionLog {
     /** Sends a command with an append to this log. */
     interface Carrier {
 
-        /** Returns true if the append is stored. Otherwise it may be, now or later. */
+        /** Returns true if the append is known to be stored. After false, the append may still be stored, now or later. */
         CompletableFuture<Boolean> carry(LogAppend append);
     }
 
     /**
-     * Starts to store results and then actions, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
+     * Starts to append one entry with the results and then the actions, as many as fit. If another delivery has appended meanwhile, nothing is
+     * stored, and the log is read again.
      *
-     * @param carrier the command of the only action, if it can take the entry along
+     * @param carrier if there is only one action, its command, which may carry the entry to the receiver; otherwise null
      */
     void add(List<PlannedStep> actions, List<StepResult> added, @Nullable Carrier carrier) {
         var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());

@@ -29,14 +29,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the commands of one delivery until they have outcomes, and ends the delivery before the first one that differs from an earlier delivery.
- * Commands for the same entity are sent one after the other: if the receiver finds that one differs, the later ones have other numbers than before.
- * A step ({@link StepRun}) is recorded and compared like a command.
+ * Sends the commands of one delivery until they have outcomes. If a command differs from what an earlier delivery has sent, the delivery ends before
+ * that command takes effect. Commands for the same entity are numbered, and are sent one after the other: if the receiver finds that a command
+ * differs, the numbers of the later commands have changed too, and they must not be sent. A step ({@link StepRun}) is recorded and compared like a
+ * command.
  *
- * <p>The methods of {@link DeliveryClient} are thread-safe. The others belong to the worker.
+ * <p>The methods of {@link DeliveryClient} are thread-safe. Only the worker calls the other methods.
  */
 public final class CommandSender implements DeliveryClient {
-    /** How long a new command waits for the consumer's code to repeat the earlier ones, which it may send in another order. */
+    /**
+     * The consumer's code may send its commands in another order than in an earlier delivery. A new command therefore waits this long for the code to
+     * repeat the recorded commands, before it counts as a difference.
+     */
     private static final Duration REORDERING_MAX = Duration.ofSeconds(10);
 
     private final WorkerHost host;
@@ -67,7 +71,7 @@ public final class CommandSender implements DeliveryClient {
     /** Why the delivery fails as soon as its steps have ended. */
     private @Nullable RuntimeException failed;
 
-    /** @param earlierRejections by key, those that are stored in the position, and not by their receivers */
+    /** @param earlierRejections the rejections that the worker's position stores in place of their receivers, by idempotency key */
     public CommandSender(
             WorkerHost host,
             EventConsumer<?> consumer,
@@ -104,7 +108,7 @@ public final class CommandSender implements DeliveryClient {
         return activity;
     }
 
-    /** Runs code of the consumer on another thread. The result interrupts it. */
+    /** Runs code of the consumer on another thread. Running the returned task interrupts the code. */
     Runnable run(Runnable code) {
         return host.run(() -> activity.run(code));
     }
@@ -149,7 +153,10 @@ public final class CommandSender implements DeliveryClient {
         return Failures.await(added.answer);
     }
 
-    /** Commands that were sent before the marker count as repeated only when they have their outcomes. */
+    /**
+     * Answers a call of {@link #isAfter}, or returns false if the call must wait. The answer depends on whether this delivery has repeated all
+     * recorded actions. A command counts as repeated only when it has its outcome, so the call waits for the commands that were sent before it.
+     */
     private boolean isAnswered(Marker marker) {
         if (!actions.isReady() || plan.isRepeating() && !byReceiver.isEmpty()) return false;
         var isRecorded = !actions.resultsOf(marker.name).isEmpty();
@@ -192,7 +199,7 @@ public final class CommandSender implements DeliveryClient {
         return isOutdated;
     }
 
-    /** Sets whether the delivery only waits for work elsewhere, and so takes no place of its worker. Thread-safe. */
+    /** Sets whether the delivery only waits for work elsewhere, and so does not count against the worker's limit of deliveries. Thread-safe. */
     public void setWaitsElsewhere(boolean waitsElsewhere) {
         this.waitsElsewhere = waitsElsewhere;
         if (waitsElsewhere) host.wake();
@@ -208,12 +215,15 @@ public final class CommandSender implements DeliveryClient {
         return states.followsRemoved(context.stored());
     }
 
-    /** Reports a rejection when the delivery ends: only then is it known whether the consumer awaits anything. Thread-safe. */
+    /**
+     * Queues the report of a rejection. The report says whether the consumer awaits anything, which is known only when the delivery ends.
+     * Thread-safe.
+     */
     void onRejected(EntityCommand command, Rejection rejection) {
         reports.add(() -> host.observer().onRejected(command, rejection, context.hasAwaited()));
     }
 
-    /** Returns the uptime of the next call that is needed. Throws if the delivery must fail. */
+    /** Continues the commands, lists and steps. Returns when this method must be called again. Throws if the delivery must fail. */
     long advance(Moment now) {
         actions.at(now);
         var failure = failed;
@@ -226,7 +236,8 @@ public final class CommandSender implements DeliveryClient {
                 failure = thrown;
                 failed = thrown;
             }
-        // A step that has begun still gets its result, or each delivery would call the other system again.
+        // The delivery fails only after its running steps have stored their results. Otherwise each delivery would call
+        // the other system again.
         runs.removeIf(run -> run.hasStarted() && run.hasEnded(context, now));
         var started = runs.stream().filter(StepRun::hasStarted).toList();
         if (started.isEmpty()) throw failure;
@@ -280,7 +291,7 @@ public final class CommandSender implements DeliveryClient {
         return true;
     }
 
-    /** Returns whether all that the completed delivery has done is recorded. Throws if it differs from an earlier one. */
+    /** Returns whether all that the completed delivery has done is recorded. Throws if the delivery differs from an earlier delivery. */
     boolean isRecorded() {
         return plan.isComplete();
     }
@@ -305,7 +316,7 @@ public final class CommandSender implements DeliveryClient {
         return lastProblem;
     }
 
-    /** Ends the commands without an outcome, after the delivery has ended. */
+    /** Closes the sender after the delivery has ended. After a failure, also fails the commands, lists and steps that have no result yet. */
     void close(@Nullable Throwable failure) {
         for (var report = reports.poll(); report != null; report = reports.poll()) activity.run(report);
         isClosed = true;

@@ -24,8 +24,8 @@ public sealed interface Consequence {
     record Scheduled(String receiver, String key, String method, String timer) implements Consequence {}
 
     /**
-     * @param results those of its attempts so far
-     * @param millis when the last of them was stored; 0 if that is not known
+     * @param results the results of the step's attempts so far
+     * @param millis when the last result was stored; 0 if that is not known
      */
     record Step(String name, List<StepResult> results, long millis) implements Consequence {}
 

@@ -43,7 +43,7 @@ public final class Delivery {
         });
     }
 
-    /** Returns the uptime of the next call that is needed. */
+    /** Continues the delivery. Returns when this method must be called again. */
     public long advance(Moment now) {
         var next = Moment.NEVER;
         try {
@@ -88,7 +88,7 @@ public final class Delivery {
         sender.onNews(false);
     }
 
-    /** Reports that the result no longer counts. */
+    /** Reports that the worker has given up this delivery, so that its result no longer counts. */
     public void onOutdated() {
         sender.onNews(true);
     }
@@ -98,10 +98,10 @@ public final class Delivery {
     }
 
     /**
-     * Returns whether the delivery only waits, and so needs no place of its worker. The first delivery for each slow receiver keeps its place, or a
-     * store would get more work the slower it is.
+     * Returns whether the delivery only waits, and so does not count against the worker's limit of deliveries. The first delivery for each slow
+     * receiver still counts. Otherwise a slow store would let the worker start more deliveries, and get even more work.
      *
-     * @param slowReceivers the receivers for which a delivery has a place; this method adds to them
+     * @param slowReceivers the slow receivers for which a delivery already counts; this method adds to the set
      */
     public boolean isStalled(Set<String> slowReceivers) {
         return hasReturned && sender.isStalled(slowReceivers);

@@ -6,7 +6,7 @@ import dev.parvi.protobuf.StepResult;
 
 /** Does what a consumer asks of its {@link DeliveryContext}. The methods of this interface block the thread of the consumer. */
 public interface DeliveryClient extends EntityClient {
-    /** Returns a result of the step that it {@linkplain DurableStep#canRead can read}. Throws if the delivery must end without one. */
+    /** Returns a result that the step {@linkplain DurableStep#canRead can read}. Throws if the delivery must end without such a result. */
     StepResult resultOf(DurableStep<?> step);
 
     /** Returns the state of the entity just after the event. */

@@ -50,7 +50,10 @@ import org.jspecify.annotations.Nullable;
  * determines the end of the delivery. Thread-safe.
  */
 public final class DeliveryContext implements EventContext {
-    /** Whether a class overrides {@code startedFromState}. A generated proxy, which has "$$" in its name, overrides every method. */
+    /**
+     * Whether a class overrides {@code startedFromState}. A generated proxy, which has "$$" in its name, overrides every method, so only its
+     * superclass counts.
+     */
     private static final ClassValue<Boolean> TAKES_STATE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -75,7 +78,7 @@ public final class DeliveryContext implements EventContext {
     private final Map<String, Integer> sentTo = new HashMap<>();
     private final Set<String> stepNames = ConcurrentHashMap.newKeySet();
 
-    /** The number of commands and stages that have not ended, and one for the consumer's method. */
+    /** The number of commands and stages that have not ended, plus 1 while the consumer's method runs. */
     private final AtomicInteger open = new AtomicInteger(1);
 
     private final CompletableFuture<Void> end = new CompletableFuture<>();
@@ -123,7 +126,10 @@ public final class DeliveryContext implements EventContext {
         }
     }
 
-    /** Calls the consumer, or one that it wraps. A consumer that would skip removed events without knowing it is held instead. */
+    /**
+     * Passes the message to the consumer, or to a consumer that it wraps. If earlier events were removed and the receiver does not override
+     * {@code startedFromState}, the receiver would miss these events unnoticed. The event is then held instead, unless an operator has forced it.
+     */
     public void deliverTo(EventConsumer<?> receiver, Message message) throws Exception {
         if (message instanceof EventsRemoved && !isForced && !TAKES_STATE.get(receiver.getClass()))
             throw Withheld.lackingEvents();
@@ -145,7 +151,10 @@ public final class DeliveryContext implements EventContext {
         return scheduled.commandOf(change.name());
     }
 
-    /** Returns the times of one of the {@link #timers} if it recurs, or null. They make a command for each time from that of {@link #commandOf}. */
+    /**
+     * Returns the times of one of the {@link #timers} if it recurs, or null. The command for each time is derived from the result of
+     * {@link #commandOf}.
+     */
     public @Nullable CronTimes timesOf(Schedule.Change change) {
         return scheduled.timesOf(change.name());
     }
@@ -153,7 +162,8 @@ public final class DeliveryContext implements EventContext {
     private Message message() throws InvalidProtocolBufferException {
         var event = stored.event();
         var own = OwnEvents.kindOf(event);
-        // Consumers have handled a checkpoint before the events up to it are removed, so this one is new or was reset.
+        // The events before a checkpoint are removed only after the consumers have handled the checkpoint. If they are
+        // already gone, this consumer is therefore new or was reset, and starts from the state.
         startsFromState = event.hasCheckpoint() && !(own instanceof Expiry) && client.followsRemovedEvents();
 
         if (startsFromState) return EventsRemoved.getDefaultInstance();
@@ -178,7 +188,7 @@ public final class DeliveryContext implements EventContext {
         return Instant.ofEpochMilli(stored.event().getTimeMillis());
     }
 
-    /** Each event of an entity's own type has the method of its command, unless an import has stored it. */
+    /** A command stores its method with each event of the entity's own event type. Such an event without a method is therefore from an import. */
     @Override
     public boolean isImported() {
         var event = stored.event();
@@ -250,7 +260,10 @@ public final class DeliveryContext implements EventContext {
         return step.read(result);
     }
 
-    /** A failure fails the delivery even if the consumer catches it, because the next delivery would take another path. */
+    /**
+     * Runs the work, and fails the delivery if the work throws. The consumer could catch the exception and continue, but the next delivery would then
+     * take another path.
+     */
     private <T> T failingWith(Supplier<T> work) {
         try {
             return work.get();
@@ -265,7 +278,8 @@ public final class DeliveryContext implements EventContext {
         requireOutsideOfSteps();
         if (end.isDone()) throw ended();
         var name = "?" + ScheduledCommands.stored("marker", change);
-        // Waiting within computeIfAbsent would block other threads without a future.
+        // Not computeIfAbsent: the call of the client blocks, and other threads would then wait for the map's lock
+        // instead of a future.
         var known = markers.get(name);
         if (known != null) return known;
         boolean isAfter = failingWith(() -> client.isAfter(name));
@@ -331,7 +345,10 @@ public final class DeliveryContext implements EventContext {
         var unused = work.whenCompleteAsync((result, failure) -> close(failure), Runnable::run);
     }
 
-    /** After a failure, nothing is sent: the consumer's code could take the failure for a rejection. */
+    /**
+     * Sends the command, unless the delivery has ended. The consumer's code could mistake a failure for a rejection and react with further commands,
+     * so nothing is sent after a failure.
+     */
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         requireOutsideOfSteps();
@@ -349,7 +366,10 @@ public final class DeliveryContext implements EventContext {
         return counted(() -> client.list(request), CompletableFuture::completeExceptionally);
     }
 
-    /** The consumer's future is completed before the work counts as ended, so that its callback can start more. */
+    /**
+     * Starts work that the delivery waits for. A callback of the consumer may start more work, so the returned future is completed before the work
+     * counts as ended.
+     */
     private <T> CompletableFuture<T> counted(
             Supplier<CompletableFuture<T>> work, BiConsumer<CompletableFuture<T>, Throwable> onFailure) {
         var answer = new CompletableFuture<T>();
@@ -371,7 +391,10 @@ public final class DeliveryContext implements EventContext {
         return new NotServing("the delivery of the event has ended");
     }
 
-    /** The lock gives the client the commands for one entity in the order of their numbers. */
+    /**
+     * Numbers the command and passes it to the client. The lock ensures that the client gets the commands for one entity in the order of their
+     * numbers.
+     */
     private synchronized CompletableFuture<CommandOutcome> send(EntityCommand command) {
         var fault = EntityIds.faultOf(command.id(), idBytesMax);
         if (!fault.isEmpty())
@@ -398,12 +421,14 @@ public final class DeliveryContext implements EventContext {
     /**
      * Returns the command with the derived key, unless the consumer has chosen one.
      *
-     * @param place distinguishes the command from the event's others for its receiver. Empty if the key does not depend on the event's revision
+     * @param place distinguishes the command from the event's other commands for the same receiver. Empty if the key does not depend on the event's
+     *     revision
      */
     EntityCommand keyed(EntityCommand command, String derived, String place) {
         var own = KeySpelling.unquoted(command.idempotencyKey());
         var isOwn = !own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX);
-        // A chosen key is its own cause: any of the events that share it may be the first.
+        // Several events may share a key that the consumer has chosen, and any of them may send the command first. A
+        // command with such a key therefore gets no cause key from the event.
         var hasCause = EventKeys.isNamed(stored) && !place.isEmpty();
         var isNamedByProcess = consumer.type().isProcess() && command.causeKey().startsWith(stored.log() + "/");
         return command.withKey(isOwn ? command.idempotencyKey() : derived, false)
@@ -438,7 +463,10 @@ public final class DeliveryContext implements EventContext {
         return scheduled;
     }
 
-    /** Lets a start from the state take effect although the consumer has had actions for the entity, because they are safe to repeat. */
+    /**
+     * Declares that the consumer's actions are safe to repeat. A start from the state then takes effect even if the consumer has already had actions
+     * for the entity.
+     */
     public void allowRepetition() {
         isRepeatable = true;
     }

@@ -17,13 +17,13 @@ final class DeliveryPlan {
     private final ActionLog actions;
     private final RecordedAnswers answers;
 
-    /** The keys that commands of this delivery have their outcomes from. */
+    /** The keys under which commands of this delivery have got their outcomes. */
     private final Set<String> taken = new HashSet<>();
 
-    /** A deleted entity whose reply the consumer did not get, or an empty string. */
+    /** The name of a receiver whose reply was erased, so that this delivery did not get it; otherwise an empty string. */
     private String erased = "";
 
-    /** Whether such a reply shows that an earlier delivery has handled the event, with the actions that are recorded. */
+    /** Whether an erased reply shows that an earlier delivery has handled the event, with the recorded actions. */
     private boolean wasHandled;
 
     private boolean hasExpired;
@@ -57,7 +57,7 @@ final class DeliveryPlan {
         return true;
     }
 
-    /** Returns whether the event has had its effects, although its actions may not show it. */
+    /** Returns whether the event has already had its effects, even if the log lacks the actions for them. */
     private boolean isRepetition() {
         return hasExpired || actions.startsAgain();
     }
@@ -85,7 +85,8 @@ final class DeliveryPlan {
         if (command.hasFinalOutcome()) taken.add(command.idempotencyKey());
         var lost = ErasedReply.in(outcome);
         if (lost.isPresent()) erased = command.entity();
-        // Several events may share a key that the consumer has chosen.
+        // Several events may share a key that the consumer has chosen, so only a derived key proves that this event was
+        // handled.
         wasHandled |= lost.equals(Optional.of(ErasedReply.HANDLED))
                 && isRepeated
                 && context.hasDerivedKey(command)
@@ -96,10 +97,14 @@ final class DeliveryPlan {
         return taken.contains(key);
     }
 
-    /** Returns whether the answers and the changes of timers of the completed delivery are recorded. Throws if they differ from earlier ones. */
+    /**
+     * Returns whether the answers and the changes of timers of the completed delivery are recorded. Starts to record them if they are not. Throws if
+     * they differ from an earlier delivery.
+     */
     boolean isComplete() {
         var scheduled = context.scheduled();
-        // A change may depend on a reply, which a later delivery may not get any more.
+        // A change of a timer may depend on a reply, and the reply may be removed before a later delivery. The changes
+        // are therefore recorded if the delivery has got a stored reply.
         var recordsChanges = !taken.isEmpty() && !scheduled.isEmpty();
         if (!context.isForced()
                 && !wasHandled
@@ -118,18 +123,21 @@ final class DeliveryPlan {
         return false;
     }
 
-    /** Returns what ends a delivery that has something which the earlier ones did not have. */
+    /** Returns the exception that ends this delivery because it has an action that the earlier deliveries did not have. */
     RuntimeException differs(String added) {
         var missing = missing();
         return ended(added + (missing.isEmpty() ? "" : " instead of " + describe(missing.get(0))), "");
     }
 
-    /** Returns what ends a delivery whose command has the key of another one. */
+    /** Returns the exception that ends this delivery because an earlier delivery has used the key of this command for a different command. */
     RuntimeException reusesKey(String command) {
         return ended(command, ", where the earlier one had another rpc or request");
     }
 
-    /** An erased reply explains any difference, so the event needs no operator then. */
+    /**
+     * Returns the exception for a difference, which normally holds the event for an operator. If the event was handled and a reply was removed since,
+     * the missing reply explains the difference, and the event counts as handled instead.
+     */
     private RuntimeException ended(String added, String detail) {
         if (wasHandled || hasExpired) return handledBefore();
         var cause =

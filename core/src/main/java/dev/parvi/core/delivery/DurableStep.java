@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class DurableStep<T> {
     private static final int RESULT_BYTES_MAX = 256 << 10;
 
-    /** A message is stored in Base64, and twice so in a process. */
+    /** A result that is a message is encoded in Base64, and in a process it is encoded twice. Each encoding grows it by 4/3, which gives 16/9. */
     private static final int STORED_BYTES_MAX = RESULT_BYTES_MAX / 9 * 16 + 1_024;
 
     private static final int REASON_LENGTH_MAX = 500;
@@ -67,7 +67,7 @@ public final class DurableStep<T> {
         }
     }
 
-    /** @param traceparent empty if it is that of the delivery */
+    /** @param traceparent empty if the attempt has the trace context of the delivery */
     record Running(int attempt, String traceparent) {}
 
     /** Returns the attempt that this thread runs, or null. */
@@ -150,7 +150,10 @@ public final class DurableStep<T> {
         return new Attempt(result(number).build(), new NextAttempt(sentence, pause, failure));
     }
 
-    /** The reason is encoded at once, so that the first delivery gets the same text as those that read it. */
+    /**
+     * Returns the attempt with which the step gives up. Encoding in UTF-8 may change the reason, for example if the cut splits a surrogate pair. The
+     * reason is therefore encoded at once, so that the first delivery gets the same text as later deliveries, which read it from the log.
+     */
     private Attempt last(int number, String reason) {
         var start = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
         return new Attempt(
@@ -181,7 +184,7 @@ public final class DurableStep<T> {
         if (result.hasValue()) read(result, advice -> onAdvice.accept("the result of " + this + " " + advice));
     }
 
-    /** Returns null only if the code has. */
+    /** Returns the value of the result, which is null only if the code of the step has returned null. Throws if the result is a failure. */
     T read(StepResult result) {
         return read(result, advice -> {});
     }

@@ -31,7 +31,7 @@ final class EntityCall {
     /**
      * What the calls of one delivery share.
      *
-     * @param earlierRejections by key, those that are stored in the position, and not by their receivers
+     * @param earlierRejections the rejections that the worker's position stores in place of their receivers, by idempotency key
      */
     record Scope(
             WorkerHost host,
@@ -41,7 +41,7 @@ final class EntityCall {
             DeliveryPlan plan,
             Map<String, RefusedCommand> earlierRejections) {}
 
-    /** An attempt that fails later than this was not refused, but has probably waited in a queue. */
+    /** A refusal arrives within this time. An attempt that takes longer to fail has probably waited in a queue, and counts as slow. */
     private static final Duration REFUSAL_MAX = Duration.ofMillis(500);
 
     private final Scope scope;
@@ -50,7 +50,7 @@ final class EntityCall {
     private final int answersBefore;
     private EntityCommand command;
     private @Nullable CompletableFuture<CommandOutcome> attempt;
-    /** Finds out why the key has expired. */
+    /** After the key has expired, the read that determines whether the command was executed or is only late. */
     private @Nullable CompletableFuture<HandledMarks.Verdict> expiry;
 
     private int attempts;
@@ -67,7 +67,10 @@ final class EntityCall {
 
     private boolean isAnswerRecorded;
 
-    /** The uptime from which the action is stored first. Operators see a command that waits only from then on. */
+    /**
+     * Until this uptime, an attempt may carry the action to the receiver. Afterwards the sender stores the action first, because operators see a
+     * waiting command only when its action is stored.
+     */
     private long carriesUntil;
 
     private boolean isCarrying;
@@ -123,7 +126,8 @@ final class EntityCall {
     /**
      * Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of actions must be ready.
      *
-     * @param isAlone whether nothing else needs the log, which has to wait for an attempt that carries its action
+     * @param isAlone whether nothing else in the delivery needs the log. An attempt that carries its action blocks the log, so only such a command
+     *     may carry it
      */
     @Nullable
     Intent start(Moment now, boolean isAlone) {
@@ -151,14 +155,18 @@ final class EntityCall {
         return send(command.withStep(action.toStep()), now).handle((outcome, failure) -> isNew(outcome));
     }
 
-    /** Only this outcome shows that the receiver has decided the command in this attempt, and so has stored its action. */
+    /**
+     * Returns whether the command has completed and the reply is not a replay. Only such an outcome shows that the receiver has decided the command
+     * in this attempt, and so has stored the carried action.
+     */
     private static boolean isNew(@Nullable CommandOutcome outcome) {
         return outcome instanceof CommandOutcome.Completed completed && !completed.replayed();
     }
 
     /**
-     * Returns whether the result of an attempt with an action counts. After a failure, the next attempt carries the action again: a separate write would
-     * fence the first one if it is still on its way, and restart its receiver.
+     * Takes the result of an attempt that has carried its action. Returns false if the action must first be stored separately. After an attempt
+     * without an outcome, the next attempt carries the action again: the earlier attempt may still be on its way, and a separate write would fence
+     * its append and so restart the receiver.
      */
     private boolean onCarried(CommandOutcome outcome) {
         isCarrying = false;
@@ -170,8 +178,9 @@ final class EntityCall {
     }
 
     /**
-     * After an operator has forced the event, a command tries the keys of its receiver in the order in which they were first sent, and then new
-     * ones. The receiver rejects those of other commands. Keys with outcomes come first, so an unchanged command finds its own.
+     * Gives the command the next key to try. After an operator has forced the event, the commands may have another order than before. A command
+     * therefore tries the recorded keys for its receiver in the order in which they were first sent, and then new keys. The receiver rejects a key
+     * that a different command has used. Keys with outcomes come first, so an unchanged command finds its earlier outcome.
      */
     private void tryNextNumber() {
         var receiver = command.entity();
@@ -203,16 +212,16 @@ final class EntityCall {
     }
 
     /**
-     * Gets the answer to a query. An entity whose data can be removed stores its reply itself, under a key of this delivery, because a copy in the log of
-     * actions would outlive it.
+     * Gets the answer to a query. The answer is normally recorded in the log of actions. If the data of the receiver can be removed, such a copy
+     * would outlive the removal. The receiver then stores the reply itself under a key of this delivery, and the log records only that key.
      */
     private void ask(Moment now) {
         if (question.isEmpty()) {
             question = scope.answers.nameOf(command);
             var recorded = scope.answers.recorded(question);
             isAnswerRecorded = recorded != null;
-            // The type has got an option for removals since. A new answer may differ, so it must not lead to other
-            // actions.
+            // The recorded answer has lost its content, because the receiver's type has got an option for removals
+            // since. The query is asked again. The new answer may differ, so it must not lead to other actions.
             if (recorded != null && recorded.getResultCase() == StepResult.ResultCase.RESULT_NOT_SET) {
                 scope.plan.onExpired();
                 send(now);
@@ -303,14 +312,18 @@ final class EntityCall {
         var verdict = judged.join();
         if (command.method().isQuery()) askAgain(verdict);
         else if (verdict.wasHandled()) throw scope.plan.handledBefore();
-        // The outcome of a key that the consumer has chosen may have been that of another event.
+        // Several events may share a key that the consumer has chosen. The removed outcome may be recorded under
+        // another event, so the verdict does not prove that the command was never executed.
         else if (!context.hasDerivedKey(command) && scope.actions.isMissing(action()) && !context.isForced())
             throw new Withheld(
                     "the key of " + describe() + " has expired, and an earlier delivery may have executed it");
         else command = verdict.later();
     }
 
-    /** A consumer that rebuilds a view needs an answer. It may differ from the removed one, so it must not lead to other actions. */
+    /**
+     * Repeats a query whose key has expired, because a consumer that rebuilds a view needs an answer. If the recorded answer was removed, the new
+     * answer may differ from it, and so must not lead to other actions.
+     */
     private void askAgain(HandledMarks.Verdict verdict) {
         var isLost = isAnswerRecorded && verdict.wasHandled();
         if (isLost) scope.plan.onExpired();

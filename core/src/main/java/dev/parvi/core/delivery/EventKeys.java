@@ -11,15 +11,18 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * The keys by which other systems recognize an event. They contain its name, which it has again if a restore loses it and its command is repeated. An
- * event without a name has its revision in that place.
+ * The keys by which other systems recognize an event. A key contains the event's <i>name</i>, which survives a restore: if the restore loses the
+ * event and its command is repeated, the new event has the same name. For an event without a name, the key contains the revision instead.
  *
- * <p>The idempotency keys of a consumer's commands always contain the revision, because stored outcomes have such keys. A
- * restore loses these outcomes together with the event. The name reaches the receiver in the command's {@linkplain
- * dev.parvi.entity.EntityCommand#causeKey cause key}, and so the events of a whole process are named by the command that has started it.
+ * <p>The idempotency keys of a consumer's commands always contain the revision, because stored outcomes have such keys. A restore loses these
+ * outcomes together with the event. The name reaches the receiver in the command's {@linkplain dev.parvi.entity.EntityCommand#causeKey cause key}, so
+ * the names of all events of a process derive from the command that has started the process.
  */
 public final class EventKeys {
-    /** Clients of HTTP replace or refuse other characters, and drop spaces at the ends. Many providers allow 255 characters. */
+    /**
+     * Matches a key that is safe in an HTTP header. HTTP clients replace or refuse other characters, and drop spaces at the ends. Many providers
+     * allow at most 255 characters.
+     */
     private static final Pattern FITS_HEADER = Pattern.compile("[!-~][ -~]{0,253}[!-~]");
 
     private EventKeys() {}
@@ -33,7 +36,7 @@ public final class EventKeys {
                         .formatHex(OutcomeRecords.digest(StringValue.of(key)).toByteArray());
     }
 
-    /** Every full key has a slash. */
+    /** Returns whether the key is a digest in place of the full key. Every full key has a slash, and a digest has none. */
     static boolean isShortened(String key) {
         return !key.contains("/");
     }
@@ -42,7 +45,7 @@ public final class EventKeys {
     public static String of(String consumer, Logs.Entry event) {
         if (!isNamed(event))
             return Origin.ofEvent(consumer, event.shownRevision(), event.log()).name();
-        // As short as possible without upper case: providers limit keys, and databases may ignore case.
+        // Providers limit the length of keys, and databases may ignore case. Base 36 is short and has no upper case.
         var name = new BigInteger(1, event.event().getName().toByteArray()).toString(Character.MAX_RADIX);
         return consumer + "/" + name + "/" + event.log();
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /** Visits the entities of a list. A delivery records the pages, so a repetition visits the same ids in the same order. */
 public final class FanOut {
-    /** A delivery keeps some hundred bytes for each command. */
+    /** A delivery keeps a few hundred bytes of memory for each command, so the number of ids is limited. */
     private static final int IDS_MAX = 250_000;
 
     private static final int PAGE = 1_000;
@@ -23,7 +23,7 @@ public final class FanOut {
 
     private FanOut() {}
 
-    /** Returns the first rejection of a visit, after all visits. */
+    /** Visits all entities of the list in groups. A rejection does not end the visits; the first rejection is returned. */
     public static Optional<Rejection> run(
             DeliveryContext context,
             ListQuery.Request list,
@@ -50,14 +50,14 @@ public final class FanOut {
         return Optional.ofNullable(first);
     }
 
-    /** Reports the progress before some of the groups. */
+    /** Reports the progress before every 16th group. */
     public static void report(ListQuery.Request list, int visited, int total, Consumer<String> onProgress) {
         if (visited > 0 && visited % REPORTED_EVERY == 0)
             onProgress.accept("entity " + visited + " of " + total + " in a fan-out to "
                     + list.type().name());
     }
 
-    /** A client that blocks throws its rejection. */
+    /** Begins a visit. A visit that uses a blocking client throws its rejection, which this method turns into a failed future. */
     private static CompletableFuture<?> begin(Function<String, ? extends CompletableFuture<?>> visit, String id) {
         try {
             return visit.apply(id);
@@ -89,7 +89,10 @@ public final class FanOut {
         return ids;
     }
 
-    /** A list without an index is a mistake in the code, and must not pass for the rejection of a visit. */
+    /**
+     * Reads a page. The rejection of a list, for example for a missing index, is a mistake in the code. It becomes an
+     * {@link IllegalArgumentException}, so that callers do not mistake it for the rejection of a visit.
+     */
     private static ListQuery.Page read(Function<ListQuery.Request, ListQuery.Page> pages, ListQuery.Request request) {
         try {
             return pages.apply(request);

@@ -3,7 +3,10 @@ package dev.parvi.core.delivery;
 import dev.parvi.core.timers.Schedule;
 import java.util.List;
 
-/** Ends a delivery that lacks a removed reply. The removal has waited until the event was handled, so it only remains to repeat its changes of timers. */
+/**
+ * Ends a delivery that needs a reply which was removed. A removal waits until the event is handled, so an earlier delivery has had all effects. Only
+ * the changes of timers of that delivery must be applied again.
+ */
 final class HandledBefore extends RuntimeException {
     private final transient List<Schedule.Change> timers;
 

@@ -10,15 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
- * Lets the workers of a node share the events of hints, and the reads that follow a hint. The hinted event was acknowledged before any of these reads began, so their results do
- * not depend on the time. Thread-safe.
+ * Lets the workers of a node share the events that hints carry, and the reads that follow a hint. The hinted event was acknowledged before any of
+ * these reads began, so a read has the same result whenever it runs, and the result can be cached. Thread-safe.
  */
 public final class HintedReads {
     private static final int EVENTS_MAX = 100;
     private static final int RESULTS_MAX = 1_024;
     private static final int CARRIED_MAX = 4_096;
 
-    /** Larger events are shared only while they are being read. */
+    /** If the events of a read are larger than this, workers share the read while it runs, but its result is not cached. */
     public static final int KEPT_BYTES_MAX = 4 << 10;
 
     private final DeliveryStore store;

@@ -29,7 +29,7 @@ final class ListRead {
         return page;
     }
 
-    /** Returns whether the consumer gets its page. Throws if it cannot be read. */
+    /** Continues the read. Returns true when the page is passed to the consumer. Throws if the page cannot be read. */
     boolean hasEnded(WorkerHost host, Logs.Entry event, ActionLog actions, RecordedAnswers answers) {
         if (name.isEmpty()) name = answers.nameOf(request);
         if (reading == null) {
@@ -48,7 +48,10 @@ final class ListRead {
         return end(read);
     }
 
-    /** Other ids would give the event effects that it has not had, so a whole list of which only the first page is recorded stays that short. */
+    /**
+     * Returns the recorded page. If the request is for a whole list but only its first page is recorded, the list ends after that page: further ids
+     * would give the event effects that its earlier delivery did not have.
+     */
     private ListQuery.Page repeat(ListedIds recorded, WorkerHost host, Logs.Entry event) {
         var ids = recorded.getIdsList();
         if (!request.isWhole() || recorded.getNext().isEmpty())

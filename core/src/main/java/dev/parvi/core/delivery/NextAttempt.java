@@ -2,7 +2,10 @@ package dev.parvi.core.delivery;
 
 import java.time.Duration;
 
-/** Ends a delivery whose step has failed and has attempts left. It is an error, so that code which handles the failure of a step does not catch it. */
+/**
+ * Ends a delivery whose step has failed and has attempts left. It is an {@link Error}, so that code which handles the failure of a step does not
+ * catch it.
+ */
 public final class NextAttempt extends Error {
     private final Duration pause;
 

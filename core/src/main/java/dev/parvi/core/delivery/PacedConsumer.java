@@ -1,8 +1,8 @@
 package dev.parvi.core.delivery;
 
-/** A consumer whose receiver takes only so much. Events that wait for it do not count as failed. Thread-safe. */
+/** A consumer whose receiver accepts only a limited load. Events that wait for the receiver do not count as failed. Thread-safe. */
 public interface PacedConsumer {
-    /** Returns the number of deliveries that all workers together may run. Each may run at least one. */
+    /** Returns the number of deliveries that all workers together may run. Each worker may still run at least one delivery. */
     int deliveriesMax();
 
     /** Returns why no delivery may start at the moment, as the rest of a sentence, or an empty string. */

@@ -22,7 +22,10 @@ public final class PastStates {
     private final WorkerHost host;
     private final AtomicBoolean hasReportedRemoval = new AtomicBoolean();
 
-    /** The last state of recent entities, so that their next events need no read. A thread removes the one that it uses. */
+    /**
+     * The last state of recent entities, so that their next events need no read. A pipeline is not thread-safe, so a thread takes it out of the map
+     * while it uses it.
+     */
     private final Map<String, SoftReference<CommandPipeline<?, ?>>> kept =
             Collections.synchronizedMap(BoundedMaps.lastAdded(KEPT_MAX));
 
@@ -30,7 +33,7 @@ public final class PastStates {
         this.host = host;
     }
 
-    /** Returns whether the event before this one is no longer stored. Reports the first such event. */
+    /** Returns whether the event before this one is no longer stored. Warns the first time that this is the case. */
     boolean followsRemoved(Logs.Entry event) {
         var before = event.revision() - 1;
         var isRemoved = before > 0
@@ -42,7 +45,10 @@ public final class PastStates {
         return isRemoved;
     }
 
-    /** Events after the head may still be discarded, so it is read first. */
+    /**
+     * Returns whether the entity has a later event of this kind. Events beyond the head may still be discarded, so the head is read first and ends
+     * the scan.
+     */
     boolean isFollowedBy(Logs.Entry event, Predicate<Logs.Entry> kind) {
         var found = new AtomicBoolean();
         await(host.store()
@@ -96,7 +102,7 @@ public final class PastStates {
         pipeline.replay(event.event().toBuilder().clearOutcome().build(), event.revision());
     }
 
-    /** The thread is released through the host, which decides when the code of consumers runs. */
+    /** Blocks until the read has ended. The host decides when the code of consumers runs, so the waiting thread is released by a task of the host. */
     private <T> T await(CompletableFuture<T> read) {
         return Failures.await(read.whenCompleteAsync((result, failure) -> {}, host::run));
     }

@@ -44,7 +44,10 @@ final class RecordedAnswers {
                 query.expectedRevision()));
     }
 
-    /** A whole list has the name of its first page, so that it finds an answer that was recorded for only that page. */
+    /**
+     * Returns the name of the answer to a list. A log may have only the first page of a whole list. A whole list therefore has the same name as its
+     * first page, and finds that answer too.
+     */
     String nameOf(ListQuery.Request list) {
         var parts = new ArrayList<Object>(List.of(list.type().name(), list.orderBy(), list.cursor(), list.pageLimit()));
         for (var condition : list.conditions())
@@ -53,7 +56,7 @@ final class RecordedAnswers {
         return nameOf(parts);
     }
 
-    /** Stored names depend on this text, so it must never change. */
+    /** Returns a digest of the parts, followed by how often they were asked before. Names are stored, so their format must never change. */
     private String nameOf(List<?> parts) {
         var text = StringValue.of(
                 String.join("\n", parts.stream().map(String::valueOf).toList()));
@@ -91,7 +94,10 @@ final class RecordedAnswers {
         return count;
     }
 
-    /** Returns those of the first answers that are not in the log, which must be ready. Throws if another delivery has stored other ones. */
+    /**
+     * Returns the answers that are not in the log yet, among the {@code first} new answers. The log must be ready. Throws if another delivery has
+     * stored a different answer under the same name.
+     */
     List<StepResult> unstored(int first) {
         var unstored = new ArrayList<StepResult>();
         for (var n = stored; n < first; n++) {

@@ -43,10 +43,13 @@ final class ScheduledCommands {
     private final String consumer;
     private final String entity;
     private final long revision;
-    /** That of the event and not of the delivery, so that each delivery schedules the same command. */
+    /** The trace of the event. Each delivery has a trace of its own, but all deliveries must schedule the same command. */
     private final String trace;
 
-    /** The revision in keys and names, which must differ from those of lost events. */
+    /**
+     * The revision for keys and names. Unlike the stored revision, it is not used again after a restore, so the keys differ from the keys of lost
+     * events.
+     */
     private final long shownRevision;
 
     private final Keys keys;
@@ -95,7 +98,7 @@ final class ScheduledCommands {
         put(Change.ALL, null);
     }
 
-    /** Cancels the command that an earlier delivery of the event has scheduled, unless this one has replaced it. */
+    /** Cancels the command that an earlier delivery of the event has scheduled, unless this delivery has replaced it. */
     synchronized void withdraw(PlannedStep action) {
         if (!action.getDigest().isEmpty() && !changes.containsKey(action.getName())) put(action.getName(), null);
     }
@@ -118,7 +121,7 @@ final class ScheduledCommands {
         return all;
     }
 
-    /** Returns the changes by name that differ from the recorded ones, in the form in which they are recorded. */
+    /** Returns the changes of single timers that differ from the recorded changes, in the form in which they are recorded. */
     synchronized List<StepResult> unrecorded(ActionLog actions) {
         var recorded = recorded(actions);
         return changes().stream()
@@ -133,7 +136,7 @@ final class ScheduledCommands {
                 .toList();
     }
 
-    /** Returns the changes that earlier deliveries have made, in place of those of this one. */
+    /** Returns the changes that earlier deliveries have made, to apply in place of the changes of this delivery. */
     synchronized List<Change> changesAsIn(ActionLog actions) {
         var all = new ArrayList<Change>();
         if (changes.containsKey(Change.ALL)) all.add(Change.cancel(entity, Change.ALL, revision));
@@ -155,7 +158,7 @@ final class ScheduledCommands {
     synchronized EntityCommand commandOf(String name) {
         var scheduled = Objects.requireNonNull(changes.get(name));
         var command = keyed(name, scheduled).withNotBefore(scheduled.time);
-        // The trace of a recurring command would never end.
+        // A recurring command does not join the trace of the event, because that trace would then never end.
         return scheduled.times == null && command.trace().isEmpty() ? command.withTrace(trace) : command;
     }
 
@@ -164,8 +167,9 @@ final class ScheduledCommands {
     }
 
     /**
-     * Returns the commands that are scheduled so far, in the form in which deliveries are compared. First, each unnamed command gets the number that
-     * it had in an earlier delivery, or one that none had: with the key of another command, it would let that one take effect again.
+     * Returns the commands that are scheduled so far, in the form in which deliveries are compared. Unnamed commands are renumbered first: each gets
+     * the number that it had in an earlier delivery, or else an unused number. The number is part of the key, so a command that took the number of
+     * another would push that other command to a new key, under which it would take effect again.
      */
     synchronized List<PlannedStep> actions(Collection<PlannedStep> earlier) {
         if (changes.isEmpty()) return List.of();
@@ -228,8 +232,9 @@ final class ScheduledCommands {
             @Nullable CronTimes times) {}
 
     /**
-     * Ids and names may contain any characters, so the length separates them. The key of a recurring command has no revision: if an event replaces
-     * it just as it is due, the two must not both take effect for that time.
+     * Returns the command with its key. Ids and names may contain any character, so the key has the length of the name to separate them. The key of a
+     * recurring command has no revision: an event may replace the command just as it is due, and the old and the new command must not both take
+     * effect for that time.
      */
     private EntityCommand keyed(String name, Scheduled scheduled) {
         if (scheduled.times != null) return keys.keyed(scheduled.command, keyOf(consumer, 0, entity, name), "");
@@ -241,15 +246,15 @@ final class ScheduledCommands {
         return consumer + "/" + shownRevision + "@" + name.length() + "/" + entity + "/" + name;
     }
 
-    /** The last change of a timer counts. */
+    /** Replaces any earlier change of the timer, and moves the timer to the end of the order. */
     private synchronized void put(String name, @Nullable Scheduled scheduled) {
         changes.remove(name);
         changes.put(name, scheduled);
     }
 
     /**
-     * Numbers the commands to one entity, because only these have the same order in each delivery. The name contains a hash of the receiver: its
-     * id could be too long for the index of a store.
+     * Returns a name for an unnamed command. Only the commands to the same entity have the same order in each delivery, so they are numbered by
+     * receiver. The receiver's id could be too long for the index of a store, so the name contains a hash of the id.
      */
     private synchronized String nextName(EntityCommand command, Set<String> used) {
         var receiver = command.entity();
@@ -271,7 +276,10 @@ final class ScheduledCommands {
         }
     }
 
-    /** Names may come from users. Not every store accepts the character 0 and halves of a surrogate pair. */
+    /**
+     * Returns the stored form of a name. A name may come from a user and contain anything, but not every store accepts the character 0 or half of a
+     * surrogate pair, so these are replaced.
+     */
     static String stored(String kind, String name) {
         if (name.length() > NAME_LENGTH_MAX)
             throw new IllegalArgumentException(
@@ -279,7 +287,7 @@ final class ScheduledCommands {
         return NAMED + name.replace("\\", "\\\\").replace("\0", "\\0").replaceAll("\\p{Cs}", "\uFFFD");
     }
 
-    /** Rounds up, so that no command is sent too early. Stores need not order times before 1970. */
+    /** Rounds up, so that no command is sent too early. A time before 1970 becomes 0, because stores need not order negative times. */
     private static long millis(Instant time) {
         try {
             return Math.max(0, time.plusNanos(999_999).toEpochMilli());

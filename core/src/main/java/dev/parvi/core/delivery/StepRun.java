@@ -18,17 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gets the result of a step for one delivery: from the log, or by one attempt. Only a result that is in the log counts, so deliveries that run the
- * step at the same time get the same one. Not thread-safe.
+ * step at the same time get the same result. Not thread-safe.
  *
- * <p>An attempt is counted when it has failed, not when it begins. Otherwise the crash of a node could use up the last one although it has succeeded.
+ * <p>An attempt is counted when it has failed, not when it begins. Otherwise the crash of a node could use up the last attempt, although that attempt
+ * has succeeded.
  */
 final class StepRun {
-    /** Takes the place of a receiver in the log. */
+    /** A step has no receiver, so its action in the log has this value in that field. */
     static final String RECEIVER = ".";
 
     /**
-     * Takes the place of a method in the log if the key of the step has the name of its event. A step that is logged without it has passed another
-     * key to the other system. It counts as another step, so that the event is held.
+     * A step has no method, so its action uses that field for the form of its key. This value means that the key contains the name of the event. If
+     * an earlier delivery has recorded the step without this value, it has passed another key to the other system. The recorded step then counts as a
+     * different step, so that the event is held.
      */
     static final String WITH_NAME = "named";
 
@@ -90,7 +92,8 @@ final class StepRun {
 
     private boolean store(CompletableFuture<Attempt> ended, List<StepResult> recorded, DeliveryContext context) {
         var failure = Failures.of(ended);
-        // The step may have failed only because its delivery has, for example in a read of the state.
+        // The step may have failed only because its delivery has failed, for example in a read of the state. Such a
+        // failure is not stored as an attempt.
         if (failure == null && !ended.join().result().hasValue()) failure = Failures.of(context.end());
         if (failure == null) {
             var own = ended.join().result();
@@ -109,7 +112,10 @@ final class StepRun {
         return true;
     }
 
-    /** Returns whether the step has neither an attempt nor a result in the log. Throws if it has one that this release cannot read. */
+    /**
+     * Returns whether the step has neither an attempt nor a result in the log. Throws if the log has a result that this release cannot read, unless
+     * the event is forced.
+     */
     boolean needsAttempt(boolean isForced) {
         if (attempt != null || !actions.isReady()) return false;
         var recorded = actions.resultsOf(step.storedName());
@@ -120,7 +126,10 @@ final class StepRun {
         return true;
     }
 
-    /** Returns whether the step may begin with this permit. Otherwise it ends the delivery until it has one. */
+    /**
+     * Returns whether the step may begin with this permit. If not, the step ends the delivery with {@link StepWaits}, and the event is delivered
+     * again when the step may run.
+     */
     boolean isAdmitted(@Nullable StepTicket permit) {
         host.beforeStep();
         if (HangingSteps.OF_PROCESS.isFull(name())) {
@@ -195,7 +204,7 @@ final class StepRun {
         return attempt != null;
     }
 
-    /** Returns the uptime at which the attempt is too slow. */
+    /** Returns the uptime at which the attempt times out. */
     long endsAt() {
         return endsAt;
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a delivery whose step must wait, so that the wait takes no thread. It is no failure, and no attempt of the event. */
+/** Ends a delivery whose step must wait, so that the wait takes no thread. It counts neither as a failure nor as an attempt of the event. */
 public final class StepWaits extends Error {
     private final transient @Nullable Limit limit;
     private final Duration pause;
@@ -16,7 +16,7 @@ public final class StepWaits extends Error {
         this.pause = pause;
     }
 
-    /** Returns the limit whose permit the step waits for. Without one, it waits for the {@link #pause}. */
+    /** Returns the limit whose permit the step waits for. Without a limit, the step waits for the {@link #pause}. */
     public Optional<Limit> limit() {
         return Optional.ofNullable(limit);
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Everything around one {@link dev.parvi.core.workers.Worker}: a node, or the simulation. */
+/** The environment of one {@link dev.parvi.core.workers.Worker}: a node, or the simulation. */
 public interface WorkerHost {
     Duration REST = Duration.ofSeconds(30);
 
@@ -65,14 +65,17 @@ public interface WorkerHost {
     }
 
     /**
-     * Returns whether nothing has been appended to the store since this uptime, as far as the host has seen. It wakes the worker within about a second
-     * after that changes, so a worker reads only every {@link #REST} meanwhile.
+     * Returns whether nothing has been appended to the store since this uptime, as far as the host has seen. The host wakes the worker within about a
+     * second after the next append, so a worker needs to read only every {@link #REST} while the store is quiet.
      */
     default boolean isQuietSince(long uptime) {
         return false;
     }
 
-    /** Returns whether the receivers of the {@link #client} store {@link EntityCommand#step}, or refuse a command that has one. */
+    /**
+     * Returns whether the receivers of the {@link #client} support {@link EntityCommand#step}: each either stores the step or refuses the command,
+     * and none ignores the step.
+     */
     default boolean carriesActions() {
         return false;
     }
@@ -100,12 +103,17 @@ public interface WorkerHost {
         return Duration.ZERO;
     }
 
-    /** Returns a pause that is a little longer at random, except in tests, so that the clients of a system do not return together. */
+    /**
+     * Returns the pause with a small random addition, so that the clients of another system do not all retry at the same moment. Tests add nothing.
+     */
     default Duration withJitter(Duration pause) {
         return pause;
     }
 
-    /** Runs the task when the full mailbox of a process may have room. Only a test can see that: other hosts return false, and the worker retries. */
+    /**
+     * Runs the task when the full mailbox of a process may have room. Only the host of a test can observe a mailbox. Other hosts return false, and
+     * the worker then retries after a pause.
+     */
     default boolean watchMailbox(String process, Runnable onRoom) {
         return false;
     }
@@ -113,7 +121,10 @@ public interface WorkerHost {
     /** Throws if the code of steps must not run here. */
     default void beforeStep() {}
 
-    /** Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. The result interrupts it. */
+    /**
+     * Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. Running the returned task
+     * interrupts the code.
+     */
     Runnable run(Runnable code);
 
     /** Like {@link #run}, for the code of a step. On a node, it shares no thread-local values with other steps or deliveries. */
@@ -124,7 +135,7 @@ public interface WorkerHost {
     /** Requests a call of {@link dev.parvi.core.workers.Worker#advance}. Thread-safe. */
     void wake();
 
-    /** Returns the future, and requests a call of {@link dev.parvi.core.workers.Worker#advance} for its end. */
+    /** Returns the future, and requests a call of {@link dev.parvi.core.workers.Worker#advance} when the future completes. */
     default <T> CompletableFuture<T> watch(CompletableFuture<T> work) {
         var unused = work.whenComplete((result, failure) -> wake());
         return work;

@@ -12,13 +12,13 @@ public interface WorkerLoop {
     long restart(Throwable failure, Moment now);
 
     /**
-     * Takes the news that events were stored. Call {@link #advance} afterwards.
+     * Reports that events were stored. Call {@link #advance} afterwards.
      *
-     * @param revisions by entity, the stored revision of an event whose append was acknowledged; any may be missing
+     * @param revisions by entity, the stored revision of an event whose append was acknowledged; the map may omit any entity
      */
     default void hint(Map<String, Long> revisions, Moment now) {}
 
-    /** Takes the news that the tasks of a process have changed at this revision. Thread-safe. */
+    /** Reports that the tasks of a process have changed at this revision. Thread-safe. */
     default void hintTasks(String process, long revision) {}
 
     /** Returns whether steps of processes wait or run here. Their attempts go on after the end of the worker. Thread-safe. */
@@ -29,7 +29,7 @@ public interface WorkerLoop {
     /** Ends the work after what is under way. Call {@link #advance} until {@link #hasEnded}. */
     void stop();
 
-    /** Returns whether the next worker may begin: this one stores no further position, although deliveries that it has given up may still run. */
+    /** Returns whether the next worker may begin: this worker stores no further position, although deliveries that it has given up may still run. */
     default boolean hasLeftPosition() {
         return hasEnded();
     }

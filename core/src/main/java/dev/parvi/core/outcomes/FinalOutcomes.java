@@ -27,8 +27,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands of consumers, timers and connectors for one entity, by the protocol in the package description. Commands that arrive during
- * one round share the next. Not thread-safe.
+ * Decides the commands of consumers, timers and connectors for one entity, by the protocol in the package description. Works in <i>rounds</i>: a
+ * round looks up the keys of the waiting commands, decides the commands and stores the decisions. Commands that arrive during a round are decided
+ * together in the next round. Not thread-safe.
  */
 final class FinalOutcomes<P> {
     private static final int ROUND_COMMANDS_MAX = 64;
@@ -46,13 +47,13 @@ final class FinalOutcomes<P> {
     /** The commands of the current round, while their keys are looked up. */
     private final List<P> lookingUp = new ArrayList<>(0);
 
-    /** The commands of the current round whose outcomes have no events, until these are stored. */
+    /** The commands of the current round whose outcomes have no events. Their answers wait here until the outcomes are stored. */
     private final List<Answer<P>> unstored = new ArrayList<>(0);
 
     /** Null until it is needed, and after a failed read. */
     private @Nullable OutcomeLog log;
 
-    /** The last erasure or expiry when the log was read. */
+    /** The value of {@link CommandPipeline#forgotten} when the log was read. It changes with each erasure or expiry of the entity. */
     private long forgotten;
 
     private Instant writtenAt = Instant.EPOCH;
@@ -91,7 +92,7 @@ final class FinalOutcomes<P> {
         unstored.clear();
     }
 
-    /** Look-ups read only stored events, so they wait for those of earlier rounds. */
+    /** Starts a round if commands wait. A look-up reads only stored events, so it first waits until the events of earlier rounds are stored. */
     private void nextRound() {
         isBusy = !waiting.isEmpty();
         if (!isBusy) return;
@@ -101,7 +102,10 @@ final class FinalOutcomes<P> {
         else sequencer.whenStored(this::lookUp);
     }
 
-    /** A removal replaces the last entry of the log after an erasure or expiry, and when it is old. */
+    /**
+     * Returns whether the cached log may be stale. A removal replaces the last entry of the log after an erasure or expiry of the entity, and when
+     * that entry is old.
+     */
     private boolean mayHaveChanged() {
         var window = pipeline.version().entity().type().retention().window();
         return forgotten != pipeline.forgotten()
@@ -121,8 +125,8 @@ final class FinalOutcomes<P> {
         var intent = read.last().getEventsList();
         var before = pipeline.version();
         if (intent.isEmpty() || read.last().getRevision() != before.revision()) return true;
-        // The intent is from before a restore. Its owner cannot append any more, and lost events may have had its
-        // revisions.
+        // An intent of an earlier generation is from before a restore, and is void: its owner cannot append any more,
+        // and events that the restore has lost may have had its revisions.
         if (intent.get(0).getGeneration() < pipeline.nextGeneration()) return true;
         try {
             for (var event : intent) pipeline.replay(event, pipeline.revision() + 1);
@@ -140,7 +144,10 @@ final class FinalOutcomes<P> {
         abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
     }
 
-    /** Expired attempts that have a later one would fill the queue, and the action that they carry may be outdated. */
+    /**
+     * Refuses each waiting attempt whose deadline has passed, if a later attempt with the same key waits too. Otherwise such attempts would fill the
+     * queue, and the action that they carry may be outdated.
+     */
     private void refuseReplaced() {
         var later = new HashSet<String>();
         for (var each = waiting.descendingIterator(); each.hasNext(); ) {
@@ -153,8 +160,9 @@ final class FinalOutcomes<P> {
     }
 
     /**
-     * The attempts of a command share a look-up, also those that arrive while it runs. If each took a round, a slow store would answer only those
-     * that their sender has given up. Another command with the same key waits for the next round, which finds the outcome of the first.
+     * Looks up the keys of the waiting commands, and then decides the commands. All attempts of a command share one look-up, including attempts that
+     * arrive while it runs. If each attempt took its own round, a slow store would answer only attempts that the sender has already given up. A
+     * different command with the same key waits for the next round, which finds the outcome of the first command.
      */
     private void lookUp() {
         refuseReplaced();
@@ -170,7 +178,10 @@ final class FinalOutcomes<P> {
         });
     }
 
-    /** Moves waiting commands into the round, and begins searches for them up to this number. Returns the search result of each. */
+    /**
+     * Moves waiting commands into the round, and begins a search for each new key until there are {@code searchesMax} searches. Returns the search
+     * result of each moved command.
+     */
     private List<CompletableFuture<Optional<OutcomeRecord>>> takeWaiting(
             Map<String, Search> searches, int searchesMax) {
         var found = new ArrayList<CompletableFuture<Optional<OutcomeRecord>>>();
@@ -188,7 +199,10 @@ final class FinalOutcomes<P> {
         return found;
     }
 
-    /** The memory is read now, because commands of clients may push the outcome out of it. A deleted entity has none in memory. */
+    /**
+     * Searches for an earlier outcome of the command. Commands of clients may evict that outcome from memory while the search runs, so the memory is
+     * read first. A deleted entity has no outcomes in memory, so its stored events are searched.
+     */
     private CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
         var remembered = pipeline.remembered(command);
         var withEvents = remembered.isEmpty() && (pipeline.isDeleted() || pipeline.mayHaveForgotten(command.again()))
@@ -273,10 +287,10 @@ final class FinalOutcomes<P> {
         private final List<OutcomeRecord> outcomes = new ArrayList<>();
         private final List<EventRecord> events = new ArrayList<>();
 
-        /** Those that have got an outcome. Their further attempts find it in the next round. */
+        /** The keys that have got an outcome in this round. Further attempts with such a key find the outcome in the next round. */
         private final Set<String> keys = new HashSet<>();
 
-        /** By log, those that the decided commands have carried. */
+        /** The actions that the decided commands have carried, by the name of their log. */
         private final Map<String, LogAppend> actions = new LinkedHashMap<>(2);
 
         private long bytes;
@@ -303,12 +317,14 @@ final class FinalOutcomes<P> {
                 sequencer.answer(pending, outcome, 0);
                 return true;
             }
-            // The outcome would be final although it depends on events that may become void.
+            // The earlier events of this round may still become void. A final outcome must not depend on such events,
+            // so the command waits for the next round.
             if (!events.isEmpty()) return false;
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
-            // A tombstone is final anyway. If clients could add to the log after it, they could interrupt each purge.
+            // A deleted entity stays deleted, so the outcome of a webhook need not be stored. Webhooks come from
+            // clients, and if clients could add to the log after the deletion, they could interrupt each purge.
             if (!pipeline.isDeleted() || !command.origin().isWebhook()) {
                 outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
                 keys.add(command.idempotencyKey());
@@ -320,15 +336,17 @@ final class FinalOutcomes<P> {
         }
 
         /**
-         * Returns an empty result if this owner is outdated. The append of an intent's events finds that out too. But an outdated owner must not
-         * follow an entry of a later revision, which may be open.
+         * Appends the decisions of the round to the log. Returns an empty result if this owner is outdated. To detect that, the head of the entity is
+         * read first. A round that has only events can skip the read, because the append of the events detects it too. The exception is a log whose
+         * last entry has a later revision: that entry may be an open intent, and an outdated owner must not append after it.
          */
         CompletableFuture<Optional<OutcomeLog>> storeInLog() {
-            // No append is fenced here, but a purge may have moved the outcomes that the look-up has not found.
+            // With nothing to append, no fence detects a change of the log. A purge may have moved outcomes that the
+            // look-up has therefore missed, so the head of the log is compared instead.
             if (outcomes.isEmpty() && events.isEmpty()) return read.ifUnchanged();
             var revision = before.revision();
-            // An intent that can never be completed would stay open. The next attempts of several commands hardly share
-            // a round again.
+            // An intent that is too large for one append would stay open forever, so it is not stored. If the round has
+            // several commands, they are retried: their next attempts are unlikely to share a round again.
             var tooLarge = "the command has more events than the store accepts in one append";
             if (!events.isEmpty() && !owner.logs().fits(events))
                 return CompletableFuture.failedFuture(

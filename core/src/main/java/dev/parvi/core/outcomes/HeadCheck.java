@@ -32,7 +32,7 @@ final class HeadCheck<P> {
         read();
     }
 
-    /** Fails the owner if the store has events that it lacks. */
+    /** Reads the head of the entity, unless a read is running. Fails the owner if the store has events that the owner lacks. */
     void read() {
         if (isReading) return;
         isReading = true;

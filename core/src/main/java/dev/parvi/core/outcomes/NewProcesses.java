@@ -9,11 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Decides for one node which entities are {@linkplain Sequencer#presumeNew presumed to be new}, and so are not read. Thread-safe.
  *
- * <p>A wrong presumption costs a fenced append and a retry. After it, all processes of the type are read for a while. That lets the retry succeed, and
- * keeps a client that repeats many old requests from slowing down the writes of others.
+ * <p>A wrong presumption costs a fenced append and a retry. After a wrong presumption, all processes of that type are read from the store for a
+ * while. That lets the retry succeed, and keeps a client that repeats many old requests from slowing down the writes of others.
  */
 public final class NewProcesses {
-    /** Why an entity stops whose start was fenced, or whose first command is no start. */
+    /** The failure that stops a presumed new entity if the append of its start is fenced, or if its first command is not a start. */
     public static final NotServing WRONG = new NotServing("the process may have events that this copy has not read");
 
     private static final Duration READ_FOR = Duration.ofSeconds(30);
@@ -32,7 +32,10 @@ public final class NewProcesses {
         wrongAtByType.put(type, uptimeMillis);
     }
 
-    /** The commands of consumers and processes are left out, because their outcomes must be read anyway. */
+    /**
+     * Returns whether a client starts a process with this command. A start by a consumer or a process does not count: its earlier outcome must be
+     * looked up, so the store is read anyway.
+     */
     static boolean isStart(EntityCommand command) {
         return command.type().isRun(command.method()) && !command.hasFinalOutcome();
     }

@@ -32,8 +32,9 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
     }
 
     /**
-     * Returns the outcome of an earlier attempt, if it has no events or they were purged. A consumer may choose the same key for several of its
-     * events. Each of them then has its own rejection, and they share an accepted command, which has no origin here.
+     * Returns the outcome of an earlier attempt, if that outcome has no events or its events were purged. A consumer may choose the same key for
+     * several of its events. A rejection then applies only to the event that is its origin. An accepted command applies to all these events, so its
+     * outcome has no origin in this log.
      */
     CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
         if (!last.getHasOutcomes()) return CompletableFuture.completedFuture(Optional.empty());
@@ -65,7 +66,7 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
     /** An append to the log, and the log after it. */
     record Next(LogAppend append, OutcomeLog log) {
 
-        /** Returns an empty result if this log or that of a companion has changed since it was read. */
+        /** Stores the append with its companions. Returns an empty result if this log or the log of a companion has changed since it was read. */
         CompletableFuture<Optional<OutcomeLog>> store(List<LogAppend> companions) {
             return log.logs
                     .append(append, companions)
@@ -74,9 +75,10 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
     }
 
     /**
-     * Returns the append of outcomes without events, and then of an intent. Without both, it has an entry that only fences other owners.
+     * Builds an append with one entry for each outcome without events, followed by an entry for the intent. If there are neither outcomes nor an
+     * intent, the append has one empty entry, which only fences other owners.
      *
-     * @param revision the revision of the entity on which they were decided
+     * @param revision the revision of the entity on which the commands were decided
      * @param intent the events that are appended to the entity next, if any
      */
     Next next(long revision, List<OutcomeRecord> outcomes, List<EventRecord> intent) {
@@ -96,7 +98,7 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
         return new Next(new LogAppend(name, head, events), new OutcomeLog(logs, name, head + events.size(), entry));
     }
 
-    /** Returns an event of such a log without its intent, for a copy in another store. */
+    /** Returns an entry of an outcome log without its intent, so that the entry can be copied to another store. */
     public static EventRecord withoutIntent(Logs.Entry stored) {
         var entry = stored.payload(OutcomeEntry.getDefaultInstance());
         return stored.event().toBuilder()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param <P> a command with what is needed to answer it
  */
 public interface Owner<P> {
-    /** Returns the id with the type. */
+    /** Returns the name of the entity, which consists of its type and its id. */
     String entity();
 
     Logs logs();
@@ -36,10 +36,10 @@ public interface Owner<P> {
     CommandPipeline.Decision decide(P pending);
 
     /**
-     * Prepares one atomic append of the events that have just led from this version to that of the pipeline. The result starts it. Appends are
-     * stored in the order of their start, and each stored event is reported to {@link Sequencer#onStored}.
+     * Prepares one atomic append of the events that have just led from {@code before} to the current version of the pipeline. Running the result
+     * starts the append. Appends are stored in the order in which they start, and each stored event is reported to {@link Sequencer#onStored}.
      *
-     * @param companions a part of the same append
+     * @param companions appends to other logs that are stored atomically with the events
      */
     Runnable prepare(List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before);
 
@@ -56,6 +56,6 @@ public interface Owner<P> {
     /** Calls back on the entity's thread, with the result or with the failure. Does not call back after the entity has stopped. */
     <T> void when(CompletableFuture<T> work, BiConsumer<@Nullable T, @Nullable Throwable> then);
 
-    /** Stops this copy, because its state may differ from the store. It must then call {@link Sequencer#abandon}. */
+    /** Stops this copy, because its state may differ from the store. The owner must then call {@link Sequencer#abandon}. */
     void fail(Throwable cause);
 }

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * What remains of the removed outcomes of one entity, as it was when it was read: the latest time of their keys, and copies without content
- * of those that were erased before their time. It is appended before the outcomes are removed, and read after they were not found.
+ * The log of what remains of one entity's removed outcomes, as it was when it was read. It has the latest time of the removed keys, and a copy
+ * without content of each outcome that was erased before it expired. A removal appends to this log before it removes outcomes. A look-up therefore
+ * reads this log last, after it has found no outcome elsewhere.
  *
  * @param last the entry at the head
  */
@@ -58,7 +59,10 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
         return find(logs, entity, new Wanted(key, origin, origin::finds), KeyTimes.NONE);
     }
 
-    /** Returns a copy, or an empty record if the key is too old. A digest is stored before its copy is removed, so it is read last. */
+    /**
+     * Returns the copy of the outcome, or an empty record if the key has expired. A removal stores a digest in {@link RemovedKeys} before it removes
+     * a copy, so the digests are read after the copies.
+     */
     private static CompletableFuture<Optional<OutcomeRecord>> find(
             Logs logs, String entity, Wanted wanted, long keyMillis) {
         var search = copyOrExpired(logs, entity, wanted, keyMillis);
@@ -69,7 +73,10 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
                         : RemovedKeys.find(logs, entity, wanted).thenApply(digest -> digest.or(() -> found)));
     }
 
-    /** The copy may be removed meanwhile, so the times are read after it. */
+    /**
+     * Searches for the copy, and checks whether the key has expired if there is none. A removal may advance the times and remove the copy during the
+     * search, so the times are read again afterwards.
+     */
     private static CompletableFuture<Optional<OutcomeRecord>> copyOrExpired(
             Logs logs, String entity, Wanted wanted, long keyMillis) {
         var origin = wanted.origin;
@@ -83,9 +90,9 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
     }
 
     /**
-     * The copy that a sender looks for. It prefers its own.
+     * Describes the copy that a sender looks for. If several copies have the key, the copy with the sender's origin is preferred.
      *
-     * @param shares tests the copies of commands that had events
+     * @param shares whether the copy of a command that had events also applies to this sender
      */
     record Wanted(String key, Origin origin, Predicate<OutcomeRecord> shares) {
         CompletableFuture<Optional<OutcomeRecord>> findIn(Logs logs, String name, long head) {
@@ -120,7 +127,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
         };
     }
 
-    /** Adds the time of an outcome's key to those that {@link #advance} gets. */
+    /** Raises {@code times}, the later argument of {@link #advance}, so that it covers the time of this outcome's key. */
     public static void include(OutcomeRecord outcome, RemovalEntry.Builder times) {
         var millis = KeyTimes.of(outcome);
         switch (Origin.of(outcome).sender()) {

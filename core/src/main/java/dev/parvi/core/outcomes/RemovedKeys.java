@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The digests of one entity's keys that have no time, and whose outcomes were removed. No time in the {@link RemovalLog} can stand for them, so
- * they never age. They have a log of their own, because logs are removed from their start. It is appended before the outcomes are removed, and
- * read after they were not found.
+ * Keeps a digest of each key of an entity that has no time and whose outcome was removed. The {@link RemovalLog} recognizes other removed keys by
+ * their time. That is impossible for these keys, so their digests never expire. Logs are removed from their start, so the digests need a log of their
+ * own. A removal appends to this log before it removes outcomes, and a look-up reads it after it has found no outcome elsewhere.
  */
 public final class RemovedKeys {
     private RemovedKeys() {}
@@ -38,7 +38,10 @@ public final class RemovedKeys {
                         .thenApply(isStored -> !isStored)));
     }
 
-    /** A removal that is repeated finds its first digest. Only then are the others looked up. */
+    /**
+     * Returns the digests that are not stored yet. If the first digest is stored, the removal is being repeated, and each digest is looked up.
+     * Otherwise all digests count as missing.
+     */
     private static CompletableFuture<List<EventRecord>> missing(
             Logs logs, String name, long head, List<EventRecord> digests) {
         var missing = new ArrayList<EventRecord>();
@@ -59,7 +62,10 @@ public final class RemovedKeys {
                         found -> found.stream().anyMatch(entry -> entry.event().equals(digest)));
     }
 
-    /** A client only gets {@code key-expired}. Other senders act on the kind of outcome, so they get it as after an erasure. */
+    /**
+     * Returns the record to keep for a removed outcome. A client only gets {@code key-expired}, so the digest of its key and the origin suffice.
+     * Other senders act on the kind of outcome, so their record is the same copy that an erasure leaves.
+     */
     private static EventRecord digestOf(Logs.Entry entry) {
         var outcome = entry.event().getOutcome();
         var isCopy = entry.log().startsWith(DataKind.REMOVED_OUTCOMES.prefix());

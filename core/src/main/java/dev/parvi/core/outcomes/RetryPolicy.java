@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** Decides what the result of one attempt means for its sender. */
 public final class RetryPolicy {
-    /** How long an attempt of a consumer, timer or connector may be executed. Its route may stop waiting for the answer sooner. */
+    /** How long an attempt of a consumer, timer or connector may be executed. The route to the entity may stop waiting for the answer sooner. */
     public static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(50);
@@ -28,19 +28,23 @@ public final class RetryPolicy {
         FAILED
     }
 
-    /** Judges the result of a command of a consumer, timer or connector. Receivers store the final ones, so earlier attempts do not matter. */
+    /**
+     * Judges the result of a command of a consumer, timer or connector. Receivers store final outcomes, so the verdict does not depend on earlier
+     * attempts.
+     */
     public static Verdict of(EntityCommand command, CommandOutcome outcome) {
         return outcome.fold(
                 completed -> Verdict.FINAL,
                 rejection -> switch (rejection.code()) {
-                    // Only an older release does not know the method. It is being replaced.
+                    // A receiver that lacks the method runs an older release, which is being replaced.
                     case UNIMPLEMENTED -> Verdict.RETRY;
                     case KEY_REUSED, QUARANTINED -> Verdict.FAILED;
-                    // A connector cannot hold a record. It reports the record as a dead letter, which must not take
-                    // effect later. A webhook holds its event.
+                    // A connector cannot hold a record for a retry, and reports it as a dead letter. A dead letter must
+                    // not take effect later, so the failure is final. A webhook can hold its event.
                     case ENTITY_FAILED ->
                         command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
-                    // The receiver has not seen such a request, and would accept it from its own node.
+                    // A request that is too long to be sent between nodes has not reached the receiver. The receiver
+                    // would accept it from its own node, so this rejection is not final.
                     case INVALID_ARGUMENT -> OutcomeKinds.isRequestTooLong(rejection) ? Verdict.FAILED : Verdict.FINAL;
                     default -> Verdict.FINAL;
                 },
@@ -49,8 +53,9 @@ public final class RetryPolicy {
     }
 
     /**
-     * Returns whether an earlier attempt that got no answer may still be executed after this rejection of a client's command, which is not stored.
-     * No command is executed after a deletion, or with a key that has expired or that another one has used, and no process starts twice.
+     * Returns whether an earlier attempt of a client's command, which got no answer, may still be executed after this rejection. That is usually
+     * possible, because the rejections of clients are not stored. It is impossible if the entity is deleted, if the key has expired, if another
+     * command has used the key, or if the command starts a process that already exists.
      */
     public static boolean mayBeOvertaken(EntityCommand command, Rejection rejection) {
         return !command.method().isQuery()
@@ -66,7 +71,7 @@ public final class RetryPolicy {
         return pause(attempts, PAUSE_MIN, PAUSE_MAX);
     }
 
-    /** Returns a pause that starts with {@code min} after the first attempt, and doubles with each up to {@code max}. */
+    /** Returns a pause that starts with {@code min} after the first attempt, and doubles with each further attempt up to {@code max}. */
     public static Duration pause(int attempts, Duration min, Duration max) {
         var pause = min.multipliedBy(1L << Math.min(attempts - 1, DOUBLINGS_MAX));
         return pause.compareTo(max) < 0 ? pause : max;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Orders the decisions, appends and answers of one recovered entity. Not thread-safe.
  *
- * <p>A command is decided on the state that includes all earlier decisions, without waiting for the store. Its outcome is sent when the events of
- * all of them are stored. This also applies to rejections and queries, because they depend on those events. Collections are created at first use,
- * because most entities are idle.
+ * <p>A command is decided on the state that includes all earlier decisions, without waiting for the store. Its outcome is sent when its own events
+ * and the events of all earlier decisions are stored. This also applies to rejections and queries, because they depend on those events. Collections
+ * are created at first use, because most entities are idle.
  *
  * @param <P> a command with what is needed to answer it
  */
@@ -39,7 +39,10 @@ public final class Sequencer<P> {
     private final CommandPipeline<?, ?> pipeline;
     private final ArrayDeque<Waiting<P>> waiting = new ArrayDeque<>(2);
 
-    /** The commands whose keys are being looked up. All with the same key wait for one look-up, so that none is decided while it runs. */
+    /**
+     * The commands whose keys are being looked up, by key. Commands with the same key share one look-up, so that none of them is decided while the
+     * look-up runs.
+     */
     private @Nullable Map<String, List<P>> lookUps;
 
     private int lookUpsCount;
@@ -50,7 +53,7 @@ public final class Sequencer<P> {
     private @Nullable FinalOutcomes<P> finalOutcomes;
     private long stored;
 
-    /** The revision that an append of a removed owner may still follow, or -1. */
+    /** The revision at the recovery, if a late append of a removed owner may still arrive after that revision; otherwise -1. */
     private long unfenced = -1;
 
     private boolean isPresumedNew;
@@ -67,7 +70,8 @@ public final class Sequencer<P> {
         if (isUnconfirmed() && pipeline.revision() == 0) start(pending);
         else if (OwnEvents.isCommand(command)
                 && command.expectedRevision() > pipeline.version().shownRevision()) {
-            // This revision was read from the store, and an idle entity gets no command whose append would be fenced.
+            // Parvi has read the expected revision from the store, so this copy lacks events. An idle entity gets no
+            // other command whose fenced append would reveal that, so the copy stops now.
             owner.refuse(pending, BEHIND);
             owner.fail(BEHIND);
         } else if (command.hasFinalOutcome()) finalOutcomes().submit(pending);
@@ -77,7 +81,7 @@ public final class Sequencer<P> {
         else decide(pending);
     }
 
-    /** Records the revision of the last stored event, first after the recovery, and sends the outcomes that waited for it. */
+    /** Records the revision of the last stored event, and sends the outcomes that waited for it. The first call follows the recovery. */
     public void onStored(long revision) {
         stored = revision;
         while (!waiting.isEmpty() && waiting.getFirst().revision <= stored) {
@@ -88,22 +92,22 @@ public final class Sequencer<P> {
     }
 
     /**
-     * Records that the recovery has not excluded an append of a removed owner. Readers of the store would see its events, so until this copy
-     * has appended, each answer without events waits for a read of the head.
+     * Records that an append of a removed owner may still arrive after the recovery. Readers of the store would then see events that this copy lacks.
+     * So until this copy has appended, each answer without events waits for a read of the head.
      */
     public void expectLateAppend() {
         unfenced = pipeline.revision();
     }
 
     /**
-     * Records that the recovery has read nothing. The first command must start a process, or the owner fails. The fence of that append then tests
-     * the presumption, and no answer or turn precedes it.
+     * Records that the recovery has skipped the store, on the presumption that the entity is new. The first command must start a process, or the
+     * owner fails. If the entity already has events, the append of that start is fenced. No answer and no turn of the process precedes that append.
      */
     public void presumeNew() {
         isPresumedNew = true;
     }
 
-    /** Returns whether the entity is presumed to be new, and may have any state. */
+    /** Returns whether the entity is presumed to be new and no append has confirmed that yet, so that its stored state may be anything. */
     public boolean isUnconfirmed() {
         return isPresumedNew && stored == 0;
     }
@@ -113,7 +117,10 @@ public final class Sequencer<P> {
         return unfenced == pipeline.revision();
     }
 
-    /** Fails the owner soon if it may lack events, and no append of its own would find that out. */
+    /**
+     * Checks for missing events if no append of this copy would reveal them. Fails the owner soon if events are missing, or at once if the entity is
+     * only presumed to be new and has no append under way.
+     */
     public void checkHead() {
         if (isUnconfirmed() && pipeline.revision() == 0) owner.fail(NewProcesses.WRONG);
         else if (mayFallBehind()) headCheck().read();

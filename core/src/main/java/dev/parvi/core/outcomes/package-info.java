@@ -4,15 +4,15 @@
  *
  * <p>Start with {@link dev.parvi.core.outcomes.Sequencer}. A client's command is decided at once, and only its events are stored.
  *
- * <p><b>One outcome.</b> A consumer, timer or connector acts on a rejection and on a reply without events, so these must be as final as events.
- * They cannot be events of the entity, because clients would see other revisions. They are stored in a second log, {@code .outcomes/TYPE/ID}. A
- * store fences each log on its own. An owner that was replaced could therefore accept a command while its successor rejects it. To exclude this,
- * the second log decides in both cases ({@code FinalOutcomes}):
+ * <p><b>One outcome.</b> A consumer, timer or connector acts on a rejection and on a reply without events, so these must be as final as events. They
+ * cannot be events of the entity, because each would change the revision that clients see. They are therefore stored in a second log,
+ * {@code .outcomes/TYPE/ID}. A store fences each log on its own. An owner that was replaced could therefore accept a command while its successor
+ * rejects it. To exclude this, the second log decides in both cases ({@code FinalOutcomes}):
  *
  * <ol>
  *   <li>The owner looks the key up in both logs, and decides the command if neither has it.
- *   <li>It appends the decision to the second log. The append is fenced if any other owner has decided such a command since this one read the
- *       log. For an outcome without events, the owner first checks that the store has no events beyond its own.
+ *   <li>It appends the decision to the second log. The append is fenced if any other owner has decided such a command since this owner read the log.
+ *       For an outcome without events, the owner first checks that the store has no events that the owner lacks.
  * </ol>
  *
  * <p><b>In one transaction.</b> A store that {@link dev.parvi.core.logs.Logs#appendsTogether} takes an empty entry of the second log as a
@@ -22,15 +22,16 @@
  * entity afterwards. One log may have entries of both kinds, because each owner settles an open intent that it finds, and adds an entry with each
  * decision.
  *
- * <p>An intent is open while the entity is at its revision: its owner may still append the events. Another owner cannot prevent this, so it
- * appends the same events itself before it decides anything. One of the two appends is stored. If a client's events take the revision first, the
- * intent is void, and the command has no outcome yet. A restore makes it void too. Only the last entry of the log can be open, because each owner settles it before it adds one.
+ * <p>An intent is <i>open</i> while the entity is still at the revision of the intent, because the owner that stored the intent may still append the
+ * events. Another owner cannot prevent this, so it appends the same events itself before it decides anything. One of the two appends is stored. If a
+ * client's events take the revision first, the intent is void, and the command has no outcome yet. A restore makes it void too. Only the last entry
+ * of the log can be open, because each owner settles an open intent before it adds an entry.
  *
- * <p><b>Retries of clients.</b> The last event of a command carries its outcome, so both are stored in one write. An entity keeps its last
- * outcomes in memory, and a Bloom filter of the older keys; snapshots include both. A key that may be an older one is looked up in the
- * store, and the command is never decided on a guess. The filter is full after 18,000 keys, and more new keys then cost a read. The HTTP
- * server gives a command without a key one that begins with {@code ~}. Such keys are indexed only if a retry has stored the command,
- * because its first attempt may still arrive from a frozen node.
+ * <p><b>Retries of clients.</b> The last event of a command carries its outcome, so both are stored in one write. An entity keeps its last outcomes
+ * in memory, and a Bloom filter of the older keys; snapshots include both. If the filter may contain a key, the key is looked up in the store, so a
+ * command is never decided on a guess. The filter is full after 18,000 keys, and a growing share of new keys then costs a read. If a command has no
+ * key, the HTTP server generates a key that begins with {@code ~}. Such a key is indexed only if a retry has stored the command, because the first
+ * attempt may then still arrive from a frozen node.
  *
  * <p>Rejected alternatives:
  *

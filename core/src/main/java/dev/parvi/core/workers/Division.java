@@ -19,18 +19,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the worker of a quarter with its four {@linkplain Workers parts}, permanently. That worker does it at its start, before any delivery.
+ * Replaces the worker of a quarter with its four {@linkplain Workers parts}, permanently. The worker of the quarter performs the division at its
+ * start, before any delivery.
  *
  * <ol>
  *   <li>It reads the heads of the parts' logs, and then stores its position as {@code DIVIDING}. From then on, no worker of the quarter handles
- *       events. After a crash, the next one begins the division again.
+ *       events. After a crash, the next worker of the quarter begins the division again.
  *   <li>It stores the timers and the position of each part. The quarter's cursor is valid for any of its slices.
- *   <li>It stores its position as {@code DIVIDED}. Only now do the parts run, and do operators, purges and backups use their logs.
+ *   <li>It stores its position as {@code DIVIDED}. Only from now on do the parts run. Operators, purges and backups also switch to the logs of the
+ *       parts.
  *   <li>It removes its own timers. Each later start of the quarter repeats this step only.
  * </ol>
  *
- * <p>A worker that was replaced cannot damage a running part: it knows the part's head from before step 1, and the worker that completed the division
- * has written there since. A change by an operator fences step 3, so the parts get that change with the next attempt.
+ * <p>A worker that was replaced cannot damage a running part. It has read the part's head before step 1, and the worker that completed the division
+ * has written to that log since, so its write is fenced. If an operator changes the quarter's position during the division, step 3 is fenced, and the
+ * next attempt copies the change to the parts.
  */
 final class Division {
     private static final int PAGE = 500;
@@ -43,7 +46,7 @@ final class Division {
     private final List<Integer> parts;
     private final List<PositionLog> partLogs;
 
-    /** @param log that of the quarter, with its head known */
+    /** @param log the position log of the quarter, whose head must already be read */
     Division(WorkerHost host, EventConsumer<?> consumer, int quarter, PositionLog log) {
         this.consumer = consumer;
         this.quarter = quarter;
@@ -81,8 +84,8 @@ final class Division {
     }
 
     /**
-     * Ends all sessions of the quarter, and marks what they have handled. One may have begun after that of this worker, and the sessions of the
-     * parts would neither end it nor see its events.
+     * Ends all sessions of the quarter, and returns the position with a mark of what they have handled. Another worker may have begun a session after
+     * this worker did. The sessions of the parts would neither end that session nor see its events.
      */
     private ConsumerPosition withLastMark(ConsumerPosition position) {
         if (!(consumer instanceof TransactionalConsumer transactional)

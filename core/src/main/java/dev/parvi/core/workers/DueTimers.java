@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * the same key. A timer that recurs is then postponed to its next time. Not thread-safe.
  *
  * <p>An event may cancel or replace a timer. When a timer is due, the revision of its entity is therefore read from the store, and the timer waits
- * until all events up to it are handled. The worker knows this of entities whose events it has delivered. Of others, it knows that they have no
- * undelivered events once it has read the feed to its end, late enough for their last event to be in it. The time of that event does
- * not show this, because it is from another clock.
+ * until all events up to it are handled. If the worker has delivered events of the entity, it has the handled revision to compare. Otherwise it waits
+ * until the feed must contain the last event of the entity, and reads the feed to its end. The wait starts when the revision is read. It cannot start
+ * at the time of the event, because that time is from another clock.
  */
 final class DueTimers implements WorkerTimers {
     /** Limits the load after an outage, when many timers are late. */
@@ -51,12 +51,12 @@ final class DueTimers implements WorkerTimers {
 
     private static final int DUE_MAX = 1_000;
 
-    /** The store is read at least as often, because the clock may have been wrong when the next time was computed. */
+    /** The clock may have been wrong when {@link #nextMillis} was computed, so the store is read at least this often, unless it is quiet. */
     private static final Duration READ_EVERY = Duration.ofSeconds(5);
 
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
 
-    /** A read also returns the timers that are due up to this long after the next one. */
+    /** A read also returns the timers that are due up to this long after the next read. */
     private static final Duration READ_AHEAD = DeliveryStore.FEED_DELAY_MAX.plusSeconds(1);
 
     private static final Duration SEEN_FOR = Duration.ofMinutes(10);
@@ -86,20 +86,20 @@ final class DueTimers implements WorkerTimers {
     /** By entity, oldest first. */
     private final Map<String, Seen> seen = new LinkedHashMap<>();
 
-    /** The entities of timers that are due soon, if nothing is known of them. */
+    /** The entities whose timers are due soon, and whose revisions the worker has neither handled nor read. */
     private final Set<String> unseen = new LinkedHashSet<>();
 
     /** One request at a time, so that a read never returns a timer that is being removed or postponed. */
     private @Nullable CompletableFuture<Consumer<Moment>> request;
 
-    /** No stored timer that is not known here is due earlier. */
+    /** A lower bound for the due times of the stored timers that are not in {@link #due}. */
     private long nextMillis;
 
     private long readAt;
     private Duration readEvery = Duration.ZERO;
     private long pausedUntil;
 
-    /** The uptime at which the last read that reached the end of the feed began, less the delay that it reported. */
+    /** The uptime up to which the worker has read all events: the start of the last read that reached the end of the feed, minus the feed's delay. */
     private long feedEndAt = -1;
 
     DueTimers(WorkerHost host, String consumer, PositionLog log, Lanes lanes, Moment now) {
@@ -180,7 +180,7 @@ final class DueTimers implements WorkerTimers {
     }
 
     private CompletableFuture<Consumer<Moment>> read(Moment now) {
-        // Timers that are stored from now on lower it again.
+        // The result of the read lowers this value again, and so do timers that are stored during the read.
         nextMillis = Long.MAX_VALUE;
         readAt = now.uptime();
         readEvery = host.isQuietSince(readAt) ? WorkerHost.REST : READ_EVERY;
@@ -214,7 +214,10 @@ final class DueTimers implements WorkerTimers {
         return lanes.handledRevision(entity) == 0 && !seen.containsKey(entity) && seen.size() < SEEN_MAX;
     }
 
-    /** Reads the revisions of entities before their timers are due, so that the wait for the feed is over by then. */
+    /**
+     * Reads the revisions of entities whose timers are due soon. The wait for the feed starts with this read, so it can be over when the timers are
+     * due.
+     */
     private CompletableFuture<Consumer<Moment>> look() {
         var heads = new LinkedHashMap<String, CompletableFuture<Long>>();
         unseen.stream()
@@ -327,14 +330,20 @@ final class DueTimers implements WorkerTimers {
                     : now.after(DeliveryStore.FEED_DELAY_MAX);
         }
 
-        /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */
+        /**
+         * Returns whether the events that may cancel the timer are handled. Another worker that is repeating old events may have stored the timer.
+         * The timer therefore also waits until this worker has caught up with the stored position.
+         */
         private boolean isHandled() {
             var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
             return log.head() >= position
                     && (handled >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null);
         }
 
-        /** After an outage, many timers wait for the feed. They wait in the store, so that the next ones can begin to wait too. */
+        /**
+         * Postpones this timer until the feed contains its entity's events, if many timers are due. After an outage, more timers wait for the feed
+         * than {@link #due} can hold. A postponed timer waits in the store instead, so that the next timers can be read and begin their wait too.
+         */
         private boolean makesRoom(Moment now) {
             if (due.size() < DUE_MAX / 2 || seen.size() >= SEEN_MAX || inFeedAt <= now.uptime()) return false;
             seen.put(timer.entity(), new Seen(required, inFeedAt));
@@ -344,7 +353,8 @@ final class DueTimers implements WorkerTimers {
         private void send(Moment now) throws InvalidProtocolBufferException {
             var stored = CommandEnvelopes.in(timer);
             var clock = Instant.ofEpochMilli(now.millis());
-            // A timer without an origin was stored before any restore.
+            // A timer without an origin was stored before any restore, so its stored revision is also the shown
+            // revision.
             var origin = stored.getOrigin().isEmpty()
                     ? Origin.ofEvent(consumer, timer.revision(), timer.entity())
                     : new Origin(stored.getOrigin());
@@ -359,7 +369,10 @@ final class DueTimers implements WorkerTimers {
             attempt = host.watch(ask(sent.withTrace(activity.traceparent())));
         }
 
-        /** An expired key is the outcome only if the command was sent before. Otherwise the timer is just late. */
+        /**
+         * Sends the command. If its key has expired and the command was handled before, that rejection is the outcome. Otherwise the timer is only
+         * late, and the command is sent again with a later key time.
+         */
         private CompletableFuture<CommandOutcome> ask(EntityCommand sent) {
             return host.client()
                     .ask(sent)
@@ -371,7 +384,10 @@ final class DueTimers implements WorkerTimers {
                                             : ask(verdict.later())));
         }
 
-        /** If another command has used the key, the timer has had its outcome before the event was delivered again. */
+        /**
+         * Takes the result of an attempt. {@code KEY_REUSED} is final here: it means that the timer already had its outcome, and a repeated delivery
+         * of the event has then set the timer again with a different command.
+         */
         private boolean onAnswered(CompletableFuture<CommandOutcome> answer, Moment now) {
             attempt = null;
             var sent = Objects.requireNonNull(command);
@@ -399,7 +415,10 @@ final class DueTimers implements WorkerTimers {
             return postpone(pause, now);
         }
 
-        /** Doubles the time since the command could be sent with each attempt. */
+        /**
+         * Returns a pause as long as the time since the command could first be sent, within the bounds. That time therefore doubles with each
+         * attempt.
+         */
         private Duration pause(Duration min, Duration max, Moment now) {
             var since = now.millis() - Math.max(scheduledMillis(), startedMillis);
             return Duration.ofMillis(Math.clamp(since, min.toMillis(), max.toMillis()));

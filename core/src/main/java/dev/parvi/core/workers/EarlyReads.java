@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes the events that hints name from the hints or from their histories, before a delayed feed contains them. Any hint may be dropped, and a read
- * that fails is not repeated: the feed delivers the rest. Not thread-safe.
+ * Gets hinted events before a delayed feed contains them, either from the hint itself or from the history of the entity. The feed delivers every
+ * event anyway, so any hint may be dropped, and a failed read is not repeated. Not thread-safe.
  *
- * <p>A read begins with the event that the feed would deliver next for the entity, which keeps the order. It ends with the hinted revision, because
- * a later event may not be acknowledged yet, and a cut could then have its effect without it.
+ * <p>A read begins with the event that the feed would deliver next for the entity, which keeps the order. It ends with the hinted revision, because a
+ * later event may not be acknowledged yet, and a backup's cut could then contain the effects of that event without the event.
  *
  * <p>A worker that cannot keep up ignores hints for a while. Early reads would add to its load, and new events would pass older ones in the feed.
  */
@@ -102,7 +102,10 @@ final class EarlyReads {
                         : unlessImported(events));
     }
 
-    /** Only the hinted event is known to be from a node. An import stops the consumer when its events are in the feed. */
+    /**
+     * Returns the events, or no events if their type has had an import. Only the hinted event is known to be from a node, so the events before it may
+     * be imported. Imported events must not be delivered early, because they stop the consumer when the feed contains them.
+     */
     private CompletableFuture<List<Logs.Entry>> unlessImported(List<Logs.Entry> events) {
         return new Positions(host.store()).isImported(type).thenApply(isImported -> isImported ? List.of() : events);
     }

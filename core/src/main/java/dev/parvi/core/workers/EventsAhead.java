@@ -21,7 +21,8 @@ final class EventsAhead {
     private int bytes;
 
     /**
-     * Shown revisions, because a store that was restored from snapshots of different times may use a stored revision again.
+     * The early events of one entity. A store that was restored from snapshots of different times may use a stored revision again, so {@code last}
+     * and {@code settled} are shown revisions.
      *
      * @param settled the last event that is handled or that the position lists as waiting, 0 if there is none
      * @param takenAt an uptime at which the last event was stored already
@@ -54,7 +55,10 @@ final class EventsAhead {
         return taken == null ? 0 : new ShownRevision(taken.last).place();
     }
 
-    /** A damaged event has no generation. */
+    /**
+     * Returns whether the event was taken early. A damaged event has no generation, which makes its shown revision too low, so the stored revisions
+     * are compared too.
+     */
     boolean contains(Logs.Entry event) {
         var taken = byEntity.get(event.log());
         return taken != null
@@ -68,7 +72,10 @@ final class EventsAhead {
         else settle(event.log());
     }
 
-    /** Removes the entries that the feed has left, although it has contained all events that were stored before this uptime. */
+    /**
+     * Removes the entries that were taken before this uptime. The feed has delivered all events that were stored before then, so no later page would
+     * remove these entries.
+     */
     void expire(long storedBefore) {
         while (!byEntity.isEmpty()) {
             var oldest = byEntity.entrySet().iterator().next();
@@ -81,7 +88,7 @@ final class EventsAhead {
         return bytes >= BYTES_MAX;
     }
 
-    /** Returns about the size in a position. */
+    /** Returns the approximate number of bytes that the entries take in a position. */
     int sizeBytes() {
         return bytes;
     }

@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The undelivered events of one entity, and the one thing that happens with them. */
+/** The undelivered events of one entity, and the state of their delivery. A lane does one thing at a time. */
 final class Lane {
-    /** With the longest pause, these attempts take a day. */
+    /** The number of attempts after which an event waits for an operator. With the longest pause, these attempts take a day. */
     private static final int ATTEMPTS_MAX = 300;
 
-    /** Further attempts at a full mailbox or a quarantine do not count. So they never run out, and their pause stays at about a minute. */
+    /**
+     * If an event waits for a full mailbox or a quarantine, its attempts are counted only up to this number. They therefore never run out, and the
+     * pause between them stays at about a minute.
+     */
     private static final int WAITING_ATTEMPTS_MAX = 7;
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
@@ -41,7 +44,10 @@ final class Lane {
     private State state = new Ready();
     private long next;
 
-    /** The last revision that the feed has contained or a hint has named, or {@link #UNKNOWN}. Later ones are left to the feed, or a restart would repeat them. */
+    /**
+     * The last revision that the feed has contained or a hint has named, or {@link #UNKNOWN}. The lane leaves later events to the feed. If it read
+     * them from the history, the feed would deliver them again after a restart.
+     */
     private long last;
 
     private int attempts;
@@ -115,7 +121,10 @@ final class Lane {
         if (other instanceof Ready) isHastened = false;
     }
 
-    /** Returns since when the event waits for limits, so that it keeps its place after a pause. */
+    /**
+     * Returns the time at which the event first waited for a limit. The event is queued with this time, so it keeps its place in the queue after a
+     * pause.
+     */
     long waitingSince(long nowMillis) {
         if (waitingSince == 0) waitingSince = nowMillis;
         return waitingSince;
@@ -145,7 +154,10 @@ final class Lane {
         isHastened = true;
     }
 
-    /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
+    /**
+     * Returns whether it is time for the next attempt. An attempt that is further away than the longest pause was planned with a wrong clock, and is
+     * due now.
+     */
     boolean isDue(Moment now) {
 
         if (isHastened && state instanceof Failed) return true;
@@ -194,7 +206,7 @@ final class Lane {
         last = last == UNKNOWN ? revision : Math.max(last, revision);
     }
 
-    /** Keeps an event of the feed in memory, if it follows those that are. */
+    /** Keeps an event of the feed in memory, if it directly follows the events that are already in memory. */
     void offer(Logs.Entry event) {
         extendTo(event.revision());
         if (attempts == 0 && !(state instanceof Reading) && event.revision() == next + events.size())
@@ -206,7 +218,7 @@ final class Lane {
         events.clear();
     }
 
-    /** Takes the first events of the history up to a revision. Missing ones were purged by force. */
+    /** Takes the first events of the history up to a revision. Events that the history lacks were purged by force, and are skipped. */
     void onRead(long to, List<Logs.Entry> history) {
         events.clear();
         events.addAll(history);
@@ -233,7 +245,8 @@ final class Lane {
 
     void onFailed(Throwable cause, Moment now) {
         var event = first();
-        // The next release of a process may differ in a way that the operator has not accepted.
+        // The next release of a process may differ in a way that the operator has not accepted, so a forced turn is no
+        // longer forced after it has failed.
         if (event != null && ProcessEvents.beginsTurn(StoredCalls.eventIn(event))) isForced = false;
         events.clear();
         attempts++;

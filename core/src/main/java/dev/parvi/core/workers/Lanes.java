@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the events of different entities in parallel, and those of one entity in order. Not thread-safe. */
+/** Delivers the events of different entities in parallel, and the events of one entity in order. Not thread-safe. */
 final class Lanes {
     private static final int HISTORY_PAGE = 100;
     private static final int HANDLED_MAX = 10_000;
@@ -66,7 +66,10 @@ final class Lanes {
 
     private final List<Lane> active = new ArrayList<>();
 
-    /** The pages that the position has not passed yet, oldest first. It omits their lanes, because the feed has their events after its cursor. */
+    /**
+     * The pages that the position has not passed yet, oldest first. The feed has their events after the position's cursor, so the position does not
+     * list their lanes.
+     */
     private final ArrayDeque<OpenPage> pages = new ArrayDeque<>();
 
     private final Map<Lane, OpenPage> pageOf = new HashMap<>();
@@ -131,7 +134,7 @@ final class Lanes {
     /**
      * Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it.
      *
-     * @param until the uptime after which the position lists its deliveries, and no longer waits for them
+     * @param until the uptime after which the position no longer waits for the deliveries of the page, and lists their lanes instead
      */
     void offer(DeliveryStore.Page page, long until) {
         var hasEvents = !page.events().isEmpty() || !page.damaged().isEmpty();
@@ -152,7 +155,10 @@ final class Lanes {
         page.damaged().forEach(ahead::onFed);
     }
 
-    /** A later event of a process may end the turn that its lane watches, or the hold, as a cancellation does. */
+    /**
+     * Passes a later event of a process to the lane of that process. The event may end the turn that the running delivery watches. It may also end a
+     * hold, as a cancellation does, so a failed lane is then retried without a pause.
+     */
     private void onLaterEvent(Logs.Entry entry) {
         var lane = all.get(entry.log());
         if (lane == null) return;
@@ -163,7 +169,7 @@ final class Lanes {
             lane.hasten();
     }
 
-    /** Takes events that the feed does not contain yet. They are the next ones of one entity, which has no lane. */
+    /** Takes events that the feed does not contain yet. They must be the next events of one entity, and that entity must have no lane. */
     void offerEarly(List<Logs.Entry> events, Moment now) {
         var unhandled = events.stream().filter(this::isNew).toList();
         if (unhandled.isEmpty()) return;
@@ -173,7 +179,10 @@ final class Lanes {
         host.wake();
     }
 
-    /** An event that was taken early counts as handled from now on, unless its lane says otherwise. */
+    /**
+     * Returns whether the event has not been taken before. An event that was taken early is recorded as handled here. If its delivery has not
+     * succeeded yet, its lane still has it.
+     */
     private boolean isNew(Logs.Entry event) {
         if (ahead.contains(event)) handled.merge(event.log(), event.revision(), Math::max);
         return event.revision() > handled.getOrDefault(event.log(), 0L);
@@ -190,9 +199,9 @@ final class Lanes {
     }
 
     /**
-     * Takes the results of reads and deliveries, and starts others. Returns the uptime of the next call that is needed.
+     * Takes the results of reads and deliveries, and starts others. Returns when this method must be called again.
      *
-     * @param startsMore false to let only those end that are running
+     * @param startsMore false to start nothing, and only let the running reads and deliveries end
      */
     long advance(Moment now, boolean startsMore) {
         if (retriesAt <= now.uptime() && !all.isEmpty()) queueRetries(now);
@@ -211,7 +220,10 @@ final class Lanes {
         }
     }
 
-    /** Events that have failed get at most half of the deliveries, or every other turn of a single one, so that any number of them leaves room for the others. */
+    /**
+     * Starts lanes up to the limit of deliveries. Retries of failed events get at most half of the limit, or every other turn if the limit is 1. New
+     * events therefore make progress however many events have failed.
+     */
     private void start(Moment now) {
         var free = deliveriesMax.getAsInt();
         var freeForRetries = free > 1 ? free / 2 : wasRetry && !ready.isEmpty() ? 0 : 1;
@@ -264,11 +276,14 @@ final class Lanes {
             if (lane.asksAgain()) sender.askAgain();
             lane.enter(new Lane.Delivering(new Delivery(host, sender, lane.isForced(), now)));
         }
-        // The time limit of the delivery is part of the result of the next call.
+        // A new delivery has a time limit, which only the next call of advance returns to the host.
         host.wake();
     }
 
-    /** Most events of processes need no thread and no question to their owner, because their turn is over when the feed has them. The worker of an alarm delivers no event. */
+    /**
+     * Counts the next events as handled without a delivery. Most events of a process belong to a turn that is over when the feed contains them, so
+     * they need neither a thread nor a request to the owner of the process. The worker of an alarm passes all its events.
+     */
     private void pass(Lane lane, int events, Moment now) {
         for (var n = 0; n < events; n++) {
             var event = Objects.requireNonNull(lane.first());
@@ -376,7 +391,7 @@ final class Lanes {
         return pages.isEmpty() ? 0 : pages.getFirst().until;
     }
 
-    /** Passes the pages whose deliveries have ended or are slow at this uptime. Returns the cursor for {@link #toStored}. */
+    /** Moves the cursor past the pages whose deliveries have ended or are slow at this uptime. Returns the cursor for {@link #toStored}. */
     String passPages(long uptime) {
         while (!pages.isEmpty() && (pages.getFirst().busy.isEmpty() || pages.getFirst().until <= uptime)) {
             var page = pages.removeFirst();
@@ -408,7 +423,10 @@ final class Lanes {
         return hasChanged;
     }
 
-    /** An early event is left to the feed until its first attempt has ended, or operators would see it as held. */
+    /**
+     * Returns the lanes that the position must list. Operators see a listed lane as held, so the lane of an early event is omitted until its first
+     * attempt has ended. After a restart, the feed delivers that event.
+     */
     List<HeldEntity> toStored() {
         hasChanged = false;
         return all.values().stream()

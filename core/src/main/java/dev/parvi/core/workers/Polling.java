@@ -8,7 +8,10 @@ final class Polling {
     static final long USUAL_MILLIS = 100;
     private static final long QUIET_MILLIS = 1_000;
 
-    /** A feed that is delayed advances only while it is read. */
+    /**
+     * How long a worker keeps the usual interval after its last activity. A delayed feed advances only while it is read, so this exceeds the longest
+     * delay.
+     */
     private static final long ACTIVE_MILLIS = DeliveryStore.FEED_DELAY_MAX.toMillis() * 3 / 2;
 
     private final boolean isPrompt;
@@ -17,7 +20,10 @@ final class Polling {
     private boolean isHinted;
     private boolean hasHadHint;
 
-    /** The time of the first hint since the last event, or -1. Such an event may be behind a transaction that is still open. */
+    /**
+     * The time of the first hint since the last event, or -1. An open transaction may still keep the hinted event out of the feed, so the worker soon
+     * reads again.
+     */
     private long missedAt = -1;
 
     /** @param isPrompt whether a hint is a reason to read at once */

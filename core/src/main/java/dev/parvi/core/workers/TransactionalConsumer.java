@@ -6,12 +6,13 @@ import dev.parvi.protobuf.TopicMark;
 import java.util.Collection;
 
 /**
- * A consumer that handles each event exactly once, because its system can end the sessions of earlier workers and knows what they have handled.
+ * A consumer that handles each event exactly once, because its system can end the sessions of earlier workers and can find out what those sessions
+ * have handled.
  *
- * <p>The order of the steps makes this safe. A worker first begins a session, so that no earlier one can handle events any more. Then it reads the
- * position and stores it again, so that no earlier one can store its own. With the mark that was stored with it, the session finds the events that
- * were handled although the position does not cover them, and skips them when they are delivered again. Before the first delivery, the worker stores
- * the position with a new mark.
+ * <p>The order of the steps makes this safe. A worker first begins a session, so that no earlier worker can handle events any more. Then it reads the
+ * position and stores it again, so that no earlier worker can store a position. The position contains a <i>mark</i>. With this mark, the session
+ * finds the events that were handled although the position does not cover them, and skips them when they are delivered again. Before the first
+ * delivery, the worker stores the position with a new mark.
  */
 public interface TransactionalConsumer {
     /**
@@ -21,7 +22,7 @@ public interface TransactionalConsumer {
      */
     Session begin(String worker);
 
-    /** The time in which a worker knows the stored position. */
+    /** The connection of one worker to the consumer's system. It lasts until the worker ends or must read its position again. */
     interface Session extends AutoCloseable {
         /** Returns the consumer for the deliveries of this session. */
         EventConsumer<?> consumer();
@@ -34,7 +35,10 @@ public interface TransactionalConsumer {
          */
         TopicMark resume(TopicMark mark);
 
-        /** Reports that the worker has read all events. Any that an earlier session has handled, and that it did not get, are lost. Must not block. */
+        /**
+         * Reports that the worker has read all events. If an earlier session has handled an event that this worker has not got by now, the store has
+         * lost that event. Must not block.
+         */
         default void onFeedEnd() {}
 
         /**
@@ -49,7 +53,7 @@ public interface TransactionalConsumer {
         void close();
     }
 
-    /** Begins a session. Those of other consumers skip nothing. */
+    /** Begins a session. A consumer that is not transactional gets a session that skips nothing. */
     static Session begin(EventConsumer<?> consumer, String worker) {
         return consumer instanceof TransactionalConsumer transactional
                 ? transactional.begin(worker)

@@ -28,7 +28,10 @@ public final class Worker implements WorkerLoop {
     /** The number of entities whose hints may wait. The events of further entities are delivered from the feed. */
     public static final int HINTS_MAX = 1_000;
 
-    /** How long a worker that stops waits for its running deliveries. Its other entities wait as long. */
+    /**
+     * How long a worker that stops waits for its running deliveries. The next worker cannot start meanwhile, so the events of the other entities are
+     * delayed as long.
+     */
     public static final Duration STOP_MAX = Duration.ofSeconds(15);
 
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(2);
@@ -142,7 +145,10 @@ public final class Worker implements WorkerLoop {
         }
     }
 
-    /** The operator should know how many alarms a reset releases. */
+    /**
+     * Counts the overdue alarms of a stopped worker and stores the number in the position, so that an operator sees how many alarms a reset would
+     * release.
+     */
     private void countOverdue(WorkerStart start, Moment now) {
         var counted = AlarmPass.of(host, consumer, number).countDue(now.millis(), () -> {
             host.observer().onProgress(Part.EVENTS);

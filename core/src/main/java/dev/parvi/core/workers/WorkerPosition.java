@@ -68,7 +68,7 @@ final class WorkerPosition {
      * A write that has begun.
      *
      * @param isStored false if another worker or an operator has changed the position
-     * @param position complete only when it is stored, because the mark is added on the way
+     * @param position the new position; the write adds the mark to it, so it is complete only after {@code isStored} has completed
      */
     record Write(
             CompletableFuture<Boolean> isStored, ConsumerPosition.Builder position, List<Schedule.Change> changes) {}
@@ -112,7 +112,10 @@ final class WorkerPosition {
         return isDue || (hasTimerChanges() && age >= ageMinMillis);
     }
 
-    /** Stores the changes of timers first, because their events count as handled in the position. */
+    /**
+     * Stores the changes of timers, and then the position. The position counts their events as handled, so in the other order a crash could lose the
+     * changes.
+     */
     Write write() {
         var changed = changes;
         changes = new ArrayList<>();
@@ -141,8 +144,8 @@ final class WorkerPosition {
 
     /** Stores that the consumer is stopped. Otherwise a cursor beyond the end of a restored store would become valid again as the store grows. */
     CompletableFuture<Boolean> writeStop(DeliveryStore.CursorLost lost) {
-        // Alarms follow from the current states, so their worker needs no operator: a position without progress begins
-        // a pass.
+        // Alarms are computed from the current states, so their worker needs no operator. It continues from the end of
+        // the feed, and a position without alarm progress makes it begin a new pass over the entities.
         if (alarms != null)
             return host.store()
                     .feedEnd()

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Follows the feed from one stored position, until the {@link Worker} must read its position again. Not thread-safe.
  *
  * <p>A run repeats these steps: read a page, wait for its deliveries, store the position if it is due, and check that the position is still this
- * worker's. Deliveries and timers continue during all steps. A hint ends the wait for deliveries, and the position then stays behind until they have
- * ended.
+ * worker's. Deliveries and timers continue during all steps. A hint ends the wait for deliveries, and the position then stays behind until the
+ * deliveries have ended.
  */
 final class WorkerRun {
     static final int PAGE = 500;
@@ -45,12 +45,12 @@ final class WorkerRun {
     /** An operator is more likely to change the position while an entity is held or the consumer is stopped. */
     static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
 
-    /** Each position repeats the early events of several seconds, so these delay the next position further. */
+    /** Each position lists the early events of the last several seconds again. The longer that list is, the longer the next position waits. */
     private static final int AHEAD_BYTES_PER_MILLI = 8;
 
     private static final int AHEAD_MILLIS_MAX = 1_000;
 
-    /** A timer cannot fire before it is stored. */
+    /** A timer cannot fire before it is stored, so a position with changes of timers waits less. */
     private static final int AHEAD_BYTES_PER_MILLI_FOR_TIMERS = 128;
 
     private final EventConsumer<?> consumer;
@@ -185,7 +185,8 @@ final class WorkerRun {
     }
 
     private void onLost(DeliveryStore.CursorLost lost, Moment now) {
-        // The cursor was valid before a failover. The stored cursor is older, so the new server may still have it.
+        // If a read of this run has succeeded, a failover has lost the cursor since. The stored cursor is older, so the
+        // new server may still have it.
         if (isCursorValid) cycle.reload(now);
         else cycle.await(position.writeStop(lost), (any, later) -> cycle.reload(later));
     }
@@ -210,7 +211,10 @@ final class WorkerRun {
                 later -> finishPage(next, page.isLast() ? positionAgeMin() : 0, later));
     }
 
-    /** Hints make pages small, and must not multiply the writes of the position. */
+    /**
+     * Returns how old the stored position must be before progress replaces it. Hints cause many small pages, and a write after each page would
+     * multiply the writes of the position.
+     */
     private long positionAgeMin() {
         var bytesPerMilli = position.hasTimerChanges() ? AHEAD_BYTES_PER_MILLI_FOR_TIMERS : AHEAD_BYTES_PER_MILLI;
         return Math.max(
@@ -226,7 +230,8 @@ final class WorkerRun {
 
     /** @param ageMinMillis how old the stored position must be before progress replaces it */
     private void finishPage(Consumer<Moment> next, long ageMinMillis, Moment now) {
-        // The mark of a transactional consumer covers all events that it has received, so its position must too.
+        // The mark of a transactional consumer covers all events that it has received, so the position must cover them
+        // too.
         position.passPages(
                 cycle.isStopping() || consumer instanceof TransactionalConsumer ? Moment.NEVER : now.uptime());
         if (position.isDue(ageMinMillis, isBehind, now)) store(now, next);
@@ -254,8 +259,9 @@ final class WorkerRun {
     }
 
     /**
-     * Waits for the slow deliveries of a worker that stops, because the next worker would repeat them. The position is stored before that too: a
-     * supervisor may not wait as long. A process continues from its journal, and a transactional consumer from its mark, so neither needs the wait.
+     * Waits for the slow deliveries of a worker that stops, because the next worker would repeat them. A supervisor may kill the node during this
+     * wait, so the position is also stored before the wait. A process continues from its journal, and a transactional consumer from its mark, so
+     * neither needs the wait.
      */
     private void awaitSlow(Moment now) {
         var until = now.after(Worker.STOP_MAX.minus(SLOW));

@@ -64,17 +64,19 @@ record WorkerStart(
                         || stored.get().getStage() == Stage.DIVIDED
                         || !stored.get().getStopped().isEmpty()))
             return CompletableFuture.completedFuture(stored.get());
-        // A first position is stored at once, because later events belong to this consumer. A stored one is stored
-        // again,
-        // because the session may abort what an earlier one believes to be handled, which must then no longer store its
-        // own.
+        // A first position is stored at once, because all later events belong to this consumer. An existing position is
+        // stored again to fence earlier workers: the new session may abort events that an earlier worker counts as
+        // handled, so that worker must not store its position any more.
         var begun = stored.isPresent() ? write(log, stored.get()) : first(consumer, host);
         return begun.thenCompose(position -> call(consumer, host, () -> session.resume(position.getMark()))
                 .thenCompose(
                         mark -> write(log, position.toBuilder().setMark(mark).build())));
     }
 
-    /** A new pass is stored before the worker moves any timer. Otherwise, a worker with the earlier code would take the timers for its own. */
+    /**
+     * Stores the start of a new pass over the alarms, if their code or role has changed. This must happen before the worker moves any timer.
+     * Otherwise a worker with the earlier code would mistake the moved timers for its own.
+     */
     private static CompletableFuture<ConsumerPosition> withAlarmPass(
             EventConsumer<?> consumer, int number, WorkerHost host, PositionLog log, ConsumerPosition position) {
         if (!AlarmWorker.is(consumer)
@@ -103,7 +105,7 @@ record WorkerStart(
         });
     }
 
-    /** Calls a method of a session. Only those of transactional consumers block. */
+    /** Calls a method of a session. Only the session of a transactional consumer may block, so only its methods run on another thread. */
     static <T> CompletableFuture<T> call(EventConsumer<?> consumer, WorkerHost host, Supplier<T> method) {
         return consumer instanceof TransactionalConsumer
                 ? CompletableFuture.supplyAsync(method, host::run)
