@@ -17,7 +17,11 @@ type Outcomes<Paths> =
 /** The outcome of a call, whose reply has the type of its rpc. */
 export type BatchOutcome<Paths, Call> = Call extends { rpc: infer Rpc } ? Extract<Outcomes<Paths>, { rpc: Rpc }> : never;
 
-/** Sends calls in one request, and resolves with their outcomes in the same order. It rejects only if there are too many calls. */
+/**
+ * Sends calls in one request, and resolves with their outcomes in the same order. It rejects only if there are too many calls.
+ *
+ * The option `onOutcome` gets each outcome as it arrives.
+ */
 export type Batch<Paths> = <const Calls extends readonly BatchCall<Paths>[]>(
   calls: Calls,
   options?: { signal?: AbortSignal; onOutcome?: (outcome: BatchOutcome<Paths, Calls[number]>) => void },

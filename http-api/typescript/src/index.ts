@@ -14,7 +14,20 @@ export type { Options, Problem } from "./nodes.js";
 /** Each attempt replaces it with the URL of a node. */
 const BASE = "http://parvi.invalid";
 
-/** Returns a client for the `paths` that openapi-typescript has generated from the document of a service. */
+/**
+ * Returns a client for the `paths` that openapi-typescript has generated from the document of a service.
+ *
+ * The client combines concurrent calls with the same token into batches. Calls that start together, as in `Promise.all`, share a request. So do calls
+ * that start while two requests to their node are under way. Before its first batch to a node, the client sends an empty one, and waits up to two
+ * seconds to see whether the node serves it. These calls are sent alone:
+ *
+ * - Retries, waits for a process or a condition, streams, and requests above 16 KiB.
+ * - All calls for a minute after a node or proxy has refused a batch.
+ * - All calls under the OpenTelemetry SDK, which traces each request in the context that sends it.
+ * - Calls with a custom path, query parameters, middleware, or options other than `params`, `body`, `headers` and `signal`.
+ * - Calls with headers other than `Authorization`, `Idempotency-Key`, `If-Match`, `Min-Revision`, `Request-Timeout` and `traceparent`.
+ * - A `GET` whose last reply allowed caching.
+ */
 export function connect<Paths extends object>(options: Options): Client<Paths> & { live: Live; batch: Batch<Paths> } {
   const nodes = new Nodes(options);
   const combiner = new Combiner();

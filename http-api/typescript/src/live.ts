@@ -14,7 +14,14 @@ export interface Update<T> {
 
 export const NOTHING: Update<never> = {};
 
-/** The watched paths of a client. They share one stream, which is replaced when they change. */
+/**
+ * The watched paths of a client. They share one stream, which is replaced when they change.
+ *
+ * A stream carries up to 500 paths. If it breaks, the client reconnects, and keeps the last values meanwhile.
+ *
+ * If a proxy responds instead of a node, for example with an error page, each watched path gets the problem `no-stream`. If the status is 408, 429 or
+ * 5xx, paths that already have a value keep it instead.
+ */
 export class Live {
   private readonly listeners = new Map<string, Set<() => void>>();
   private readonly updates = new Map<string, { text: string; update: Update<unknown> }>();

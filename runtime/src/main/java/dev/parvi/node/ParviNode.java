@@ -30,6 +30,16 @@ import java.util.concurrent.Executor;
  * <p>Without settings, the node keeps its data in the folder {@code data}, and listens only for other nodes, on two free ports of the loopback
  * address. Set {@code parvi.http.port} to serve entities over HTTP, and {@code parvi.node.management.port} for the console, the management
  * routes and a cluster of several machines. All methods are thread-safe.
+ *
+ * <p>A node shares the JVM with the application, which has these consequences:
+ *
+ * <ul>
+ *   <li>Kamon, the metrics library, is global to the JVM. If the application uses Kamon itself, the first node replaces its Kamon configuration.
+ *   <li>The management port has no time limit for slow clients, unless the application sets the system properties
+ *       {@code sun.net.httpserver.maxReqTime} and {@code sun.net.httpserver.maxRspTime}.
+ *   <li>If nodes share a SQLite file, a frozen node can block the writes of all others. So if writes are blocked, and this node still runs after its
+ *       removal from the cluster, another node may kill this JVM.
+ * </ul>
  */
 public final class ParviNode implements AutoCloseable {
     private final Node node;
@@ -50,6 +60,12 @@ public final class ParviNode implements AutoCloseable {
      * <p>It validates ids, keys and requests like the HTTP server, and repeats a command with the same key while its entity moves or the node is
      * overloaded. The application is trusted: no access rules apply, and replies contain private fields. Futures complete on threads of their
      * own, so callbacks may block. After a drain, each call ends at once with {@link dev.parvi.entity.NotServing}.
+     *
+     * <p>Parvi may repeat the method of an entity, consumer, process or Kafka handler. There, this client throws an {@link IllegalStateException}
+     * instead of sending a command. It still sends queries, commands with a key from {@code withKey}, and the commands of a step. A step may run
+     * again too, so pass its key to {@code withKey}. The check does not reach other threads to which the method passes work.
+     *
+     * <p>A generated method such as {@code getUntil} fails with a {@code TimeoutException} after the time that was set with {@code within}.
      */
     public EntityClient client() {
         return client;

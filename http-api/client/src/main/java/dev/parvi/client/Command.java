@@ -82,6 +82,9 @@ public final class Command<R extends Message> {
     /**
      * Sends the command, with retries if necessary, and waits for the reply. Its events are stored then.
      *
+     * <p>If a node does not get the entity's answer within {@code parvi.sharding.attempt-timeout}, it tries again. It reports a rejection of that
+     * second attempt as an unknown outcome.
+     *
      * @throws RejectedException if the command was rejected, and nothing was stored; for {@code Run}, also if its process has ended with a rejection
      * @throws NotServingException if no node has served the command; nothing was stored
      * @throws OutcomeUnknownException if the outcome is unknown, or the thread is interrupted

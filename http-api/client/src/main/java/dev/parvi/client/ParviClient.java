@@ -41,6 +41,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls entities over HTTP. Thread-safe; one instance is sufficient for a program. The generated {@code XxxHttpClient} classes provide
  * typed methods and are cheap to create. Idle threads of the client end automatically.
+ *
+ * <p>The client combines concurrent calls with the same token into batches. A call leaves at once unless two requests to its node are under way. It
+ * then shares the next request, which leaves after 10 ms at the latest, or after up to 100 ms while all responses of the node are slow. Each call
+ * keeps its key, time limit, revision, trace and cancellation. These calls are sent alone:
+ *
+ * <ul>
+ *   <li>Retries, waits for a process or a condition, streams, and requests above 16 KiB.
+ *   <li>All calls for a minute after a node or proxy has refused a batch.
+ *   <li>All calls under the OpenTelemetry agent, which traces each request in the context that sends it.
+ * </ul>
  */
 public final class ParviClient implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|\\[.*");
@@ -118,6 +128,25 @@ public final class ParviClient implements AutoCloseable {
      * Creates a client for all addresses of a name, such as {@code http://parvi-nodes:8080} for a headless service of Kubernetes. It follows changes of
      * these addresses, uses no others, and no proxy. A node of another service that has got one of them refuses the requests. With {@code https}, each node
      * needs a certificate for that name.
+     *
+     * <p>The client needs a direct route to the nodes. For a private certificate authority, pass options with {@link ClientOptions#withTls}.
+     *
+     * <p>DNS caches keep the address of a stopped node, which another service may get. The client therefore learns the id of its service from the
+     * addresses of the name, and names it in each request:
+     *
+     * <ul>
+     *   <li>The client sends nothing while the addresses disagree at its start.
+     *   <li>A client that starts while all addresses belong to another service cannot notice that. To rule it out, set the header
+     *       {@code Parvi-Service} to the name of the cluster.
+     *   <li>After a restore or a promotion, the client follows at once if the cluster has the same name or only new addresses. It follows any other
+     *       store when the name has led only there for a minute.
+     *   <li>With {@code http}, the first request to a reassigned address shows its token to the server at that address. {@code https} prevents that.
+     * </ul>
+     *
+     * <p>If DNS fails, a client with {@code https} keeps its addresses. With {@code http}, its calls fail after 15 seconds.
+     *
+     * <p>The JVM caches DNS results for 30 seconds, in addition to the cache of the DNS server. If all nodes get new addresses before these caches
+     * expire, the client finds no node until then. To shorten that time, lower the security property {@code networkaddress.cache.ttl}.
      *
      * @throws IllegalArgumentException if the URL is not an {@code http} or {@code https} URL with a host
      */
@@ -231,6 +260,8 @@ public final class ParviClient implements AutoCloseable {
      * Returns the events of an entity after a revision, including future ones. Each subscriber receives every event once and in order. The
      * stream reconnects automatically after failures. It ends with an error if an event is missing or the nodes refuse the request. It
      * never completes, so cancel the subscription when it is no longer needed.
+     *
+     * <p>To show an entity and follow it, send a query, and pass the {@link Reply#revision} of its reply. Revisions may jump after a restore.
      *
      * @throws IllegalArgumentException if the revision is negative, or the type or id is empty or contains an unpaired surrogate
      */

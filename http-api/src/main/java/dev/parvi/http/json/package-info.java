@@ -10,6 +10,10 @@
  * compare every result with it.
  *
  * <p>This package does not depend on HTTP.
+ *
+ * <p>Some values have no JSON form: a {@code Timestamp} or {@code Duration} out of range, NaN in a {@code Value}, and an {@code Any} of an unknown
+ * type. A node refuses them even in a binary body. If an entity has stored such a value, JSON responses omit the field. A reply names the omitted
+ * field in the header {@code Unreadable-Fields}. An event or outcome names it in the field {@code unreadable}.
  */
 @NullMarked
 package dev.parvi.http.json;

@@ -15,6 +15,9 @@
  *
  * <p>The explorer is Swagger UI from its jar, under a content security policy that allows scripts and connections of this node only: it works
  * without internet access and sends no data to third parties.
+ *
+ * <p>An operation id is the type and the rpc, as in {@code account_deposit}. The {@code POST} of a query adds {@code _post}, and additional paths add
+ * {@code _2}, {@code _3} and so on. Schemas have the names of their messages. {@code x-parvi-id} marks the path parameter that is the entity's id.
  */
 @NullMarked
 package dev.parvi.http.openapi;

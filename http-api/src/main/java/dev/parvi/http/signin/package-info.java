@@ -12,6 +12,29 @@
  * they have published it. Forged key ids cause at most one refresh every two seconds.
  *
  * <p>This package does not depend on an HTTP server.
+ *
+ * <p><b>Rules.</b> For a repeated field, {@code filter} holds one element, so {@code filter.members == principal.id} lets Eve ask for
+ * {@code members=eve}. Rules that read {@code state} have these properties:
+ *
+ * <ul>
+ *   <li>If an event takes away the caller's access to a history, an open stream ends before that event.
+ *   <li>For a deleted entity, or an entity without events, the rule sees the initial state. So after a deletion, the former owner gets 403 instead of
+ *       410.
+ *   <li>Refused queries and histories reveal neither whether an entity exists nor its revision. But a caller who may send commands can learn both
+ *       from the responses to these commands.
+ *   <li>A query with such a rule cannot get an outdated reply during a failover, or from a standby.
+ *   <li>The request fails if the state and the reply together exceed {@code parvi.http.body-bytes-max}.
+ * </ul>
+ *
+ * <p><b>Kubernetes.</b> Clients use a projected token with the audience of the nodes, or {@code kubectl create token NAME --audience parvi}. Their
+ * principal is {@code system:serviceaccount:NAMESPACE:NAME}, without roles.
+ *
+ * <p><b>Audit log.</b> A request that runs gets its line, even if the log blocks. While 8,192 of these lines wait, the node answers further such
+ * requests with 503. It is removed from the cluster if the logs of other nodes work, and a single node stays ready. Operators have as many places
+ * again. The lines of refused requests may be dropped, also if an entity has rejected them with {@code PERMISSION_DENIED}.
+ *
+ * <p>A node that exits with waiting lines saves them in the folder {@code unwritten-audit} of its data folder. The next node that starts there writes
+ * them, and may repeat one. Waiting lines are lost if the process is killed or runs out of memory.
  */
 @NullMarked
 package dev.parvi.http.signin;

@@ -26,6 +26,28 @@
  *
  * <p><b>Failures.</b> Each client of Kafka is created by the work that retries, and is replaced after a failure: its constructor resolves names
  * and reads secrets, and some failures are permanent for it. Only the consumer stays during a rebalance, because leaving would cause the next.
+ *
+ * <p><b>Changes in Kafka.</b> The records of a topic that was created again are read as new, from the start. A record with a timestamp over a day in
+ * the future can then be mistaken for an old one. With brokers older than 2.8, a node cannot detect such a topic. If Kafka has lost the end of a
+ * partition, the node reads again from where the loss begins, or from where the consumer group began.
+ *
+ * <p>Nodes can switch to another Kafka cluster that mirrors the topics. The mirror must keep each record's topic, partition, offset and timestamp, or
+ * the record can be applied again.
+ *
+ * <p><b>Rare cases</b> of records and topics:
+ *
+ * <ul>
+ *   <li>Requests are validated as over HTTP. If a custom path binds the entity's id to a request field, the node fills that field. A record with
+ *       another id in that field becomes a dead letter.
+ *   <li>For protobuf, the header of Confluent's Schema Registry names the message by its position in the producer's {@code .proto}. Unless the
+ *       position is the first, the request must have the same position in its own {@code .proto}, or the record becomes a dead letter.
+ *   <li>If a dead letter is too large for its topic, its largest parts are left out, and {@code parvi-reason} names them.
+ *   <li>If {@code dead-letters} would send a record back to its own topic, directly or through other topics, the node writes no dead letter, and only
+ *       logs the record's offset.
+ *   <li>Without the permission {@code DescribeConfigs} on the Kafka cluster, a node only logs that an output or dead-letter topic is missing. It
+ *       reports a failure when it has to write to that topic.
+ *   <li>While Kafka does not respond, the metric {@code parvi_kafka_lag} keeps its last value.
+ * </ul>
  */
 @NullMarked
 package dev.parvi.kafka;

@@ -12,7 +12,28 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.servlet.handler.MappedInterceptor;
 
-/** Lets controllers take and return protobuf messages as JSON, gives their commands keys, and turns the failures of commands into problem details. */
+/**
+ * Lets controllers take and return protobuf messages as JSON, gives their commands keys, and turns the failures of commands into problem details.
+ *
+ * <p><b>Keys.</b> After a rejection or {@code NotServing}, a controller may send the same command again, and after {@code revision-mismatch} a new
+ * one. That command keeps the key. Any other command that the controller sends instead gets its own key, so a repeated request can execute both.
+ *
+ * <p><b>Problems</b> differ from the HTTP API in these cases:
+ *
+ * <ul>
+ *   <li>A response is not {@code retryable} if a repeated request could apply a command twice. That is so after a command without a key, or after the
+ *       start of a process whose id does not seem to come from the caller. A command without a key from a thread outside any request counts for all
+ *       requests in progress.
+ *   <li>{@code OutcomeUnknown} is {@code retryable} only for a {@code PUT} or a request with an {@code Idempotency-Key}.
+ *   <li>If a process is still running when the injected client times out, the response is 202 with the code {@code still-running}.
+ * </ul>
+ *
+ * <p>To answer differently, write an {@code @ExceptionHandler} in the controller, or in an advice with an {@code @Order} below -1. With WebFlux,
+ * exceptions are not converted.
+ *
+ * <p><b>OpenAPI.</b> springdoc generates wrong schemas for protobuf messages, because it describes their Java getters. Use the schemas that
+ * {@code parvi openapi} prints instead.
+ */
 @AutoConfiguration
 public final class ParviWebAutoConfiguration {
     @Bean

@@ -38,6 +38,8 @@ import picocli.CommandLine.Option;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
+            "The node serves the samples unless --entities names your own.",
+            "",
             "Examples:",
             "  parvi run",
             "  parvi run --port 8082 --management-port 9082      joins the node above",

@@ -54,6 +54,12 @@ public interface JournalMapping {
     /**
      * Returns the tag that a projection of the old application reads under this key, or an empty result if the projection need not finish before the
      * move.
+     *
+     * <p>Implement this method if the key of a {@code ProjectionId} is not the tag that the projection reads. Otherwise, a pass reports that no event
+     * has the tag.
+     *
+     * <p>A projection that was behind may have missed events that the application has deleted. Parvi cannot detect this in a JDBC journal whose rows
+     * are gone, or once the projection's offset is past these events.
      */
     default Optional<String> tag(String projection, String key) {
         return Optional.of(key);
@@ -62,6 +68,8 @@ public interface JournalMapping {
     /**
      * Returns whether a snapshot of the old application agrees with the entity's state after the same events. This checks no later event, so prefer {@link
      * #oldEntity}.
+     *
+     * <p>This method is only for mappings without {@link #oldEntity}. A field that it ignores is not checked.
      */
     default boolean agrees(Target entity, JournalSnapshot stored, Message state) {
         throw new CheckedMapping.MissingMethod("agrees");

@@ -44,6 +44,9 @@ import picocli.CommandLine.Parameters;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
+            "--at replays the stored events with the installed code, and needs no node. It hides private fields",
+            "and the contents of google.protobuf.Any. The list of events shows them.",
+            "",
             "Examples:",
             "  parvi history account/alice",
             "  parvi history account/alice --from 100 --max 10 --json",

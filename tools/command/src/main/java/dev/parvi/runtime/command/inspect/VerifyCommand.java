@@ -48,6 +48,8 @@ import picocli.CommandLine.Option;
             "",
             "Exit code 0: no findings, 6: findings, with a line for each.",
             "",
+            "With --entities, it needs the settings of the processes and consumers that it replays.",
+            "",
             "Examples:",
             "  parvi verify",
             "  parvi verify --keys --type account --json",
