@@ -19,6 +19,33 @@ import org.jspecify.annotations.Nullable;
  * {@link dev.parvi.entity.NotServing} nothing was stored, after {@link dev.parvi.entity.OutcomeUnknown} the events may have been stored.
  * All methods return at once. Futures complete on the store's own threads, so run slow work on another executor.
  *
+ * <h2>The change feed</h2>
+ *
+ * <p>{@link #feed} delivers every event that was acknowledged or read, in order for each entity. After a failure, it may deliver recent events
+ * again. To skip repetitions, store the last handled revision of each entity together with your own data. The entities are divided into 16
+ * {@link Slices}, numbered from 0. To share the work, each reader passes its own range of slices.
+ *
+ * <p>On SQLite, an event is in the feed at once. On PostgreSQL, it arrives when all earlier transactions of Parvi have ended. On Cassandra, it
+ * arrives after four to five seconds.
+ *
+ * <p>A cursor is valid only in the store that issued it, so the cursors of a primary are lost when a standby of Parvi is promoted. A cursor is also
+ * lost if the store no longer has events that the cursor had passed, as after a restore or an asynchronous failover, and on Cassandra after
+ * {@code feed-epochs-kept}. The feed refuses a lost cursor with {@link LostCursor}. Start again from the first event, with an empty cursor.
+ * Consumers are not affected by a promotion.
+ *
+ * <h2>Reading only new events</h2>
+ *
+ * <p>Start at the cursor that {@link #feedEnd} returns. It skips all events that were acknowledged before the call, and no event that is
+ * acknowledged after the call has completed. The call may have to wait:
+ *
+ * <ul>
+ *   <li>On SQLite, it takes one read.
+ *   <li>On PostgreSQL, it waits until earlier transactions of Parvi have ended. It fails if a lock holds up the feed for 20 seconds.
+ *   <li>On Cassandra, it takes up to two seconds after recent writes, and about 15 seconds for the first call after a crash.
+ * </ul>
+ *
+ * <p>{@link #recentCursor} does not wait. With its cursor you get every later event, but possibly earlier events too.
+ *
  * @hidden Applications use only the feed, whose types are nested here.
  */
 public interface EventStore extends EventLog, SnapshotLog, EntityListing, ChangeFeed, StoreHealth, AutoCloseable {

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Translates the parameters of a URL to properties of the JDBC driver. Others are refused: the store depends on their defaults. */
+/**
+ * Translates the parameters of a URL, such as {@code sslcert}, {@code sslkey} and {@code options}, to properties of the JDBC driver. The store
+ * depends on the defaults of the driver's other properties, so any other parameter is refused, with an error that lists the supported parameters.
+ */
 final class DriverProperties {
     private static final String MODE = "sslmode";
     private static final String AUTHORITIES = "sslrootcert";

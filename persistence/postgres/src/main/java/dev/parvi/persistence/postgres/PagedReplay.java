@@ -76,7 +76,7 @@ final class PagedReplay {
         final List<StoredEvent> events = new ArrayList<>();
         long sizeBytes;
         boolean hasMore;
-        /** What follows the events. Callers get those first. */
+        /** The damaged record at which the read has stopped, if any. The events before it are intact, so the caller gets them before this is thrown. */
         @Nullable
         DamagedRecord damage;
 

@@ -26,6 +26,12 @@
  * <p>The label of an event is the number of its transaction plus an offset, or the label of the entity's previous event if that is greater: the
  * transaction with the lower number may store the later event. {@code pg_snapshot_xmin} alone would be a limit that any long transaction of
  * the server delays. So {@code RunningTransactions} finds out once for each transaction whether it can store events.
+ *
+ * <p>A move need not copy the values of sequences, because nodes advance them with the SQL function {@code continue_feed()}. The function runs with
+ * the rights of its owner, and every role with {@code USAGE} on the schema may call it.
+ *
+ * <p>A standby may lack the last events, so tools that only read, such as {@code parvi verify}, need the primary too. They work with a role that
+ * may only read. A node also refuses a read-only session, and answers clients with 503 until it gets a session that may write.
  */
 @NullMarked
 package dev.parvi.persistence.postgres;

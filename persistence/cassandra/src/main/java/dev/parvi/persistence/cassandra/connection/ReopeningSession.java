@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the driver's session when that cannot connect any more. The driver resolves its contact points, and reads the password and the
  * truststore, only once.
+ *
+ * <p>So when a node has lost all servers, a new session looks up the host names of the store's URL again. The new session is used only if it has
+ * a server in common with the old session, because the names could now lead to another ring or datacenter.
  */
 final class ReopeningSession implements CqlSession {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ReopeningSession");

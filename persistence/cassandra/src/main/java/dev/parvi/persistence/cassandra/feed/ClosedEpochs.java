@@ -17,21 +17,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the announcements of closed epochs. Every consumer asks for the same ones, and a closed epoch already has all that a reader needs, so the
- * readers of a node share each result. Thread-safe.
+ * Reads the announcements of closed epochs. Every consumer asks for the same announcements, and a closed epoch gets no further announcement that a
+ * reader needs. The readers of a node therefore share each result. Thread-safe.
  */
 final class ClosedEpochs {
     static final int PAGE = 100;
 
-    /** For copies. Such pages are not shared, because they would take much memory. */
+    /** The page size for a reader that copies the store, such as a backup. Such pages are not shared, because they would take much memory. */
     static final int LARGE_PAGE = 2_048;
 
     private static final int PAGES_MAX = 1_024;
 
-    /** One read returns this many announcements of each slice. Under light load, these are all of the epoch. */
+    /** The first read of an epoch returns up to this many announcements of each slice. Under light load there are no more, so one read is enough. */
     private static final int FIRST_MARKS = 10;
 
-    /** A keyspace that is restored uses its epochs again. */
+    /** A restored keyspace uses the numbers of its epochs again, for other announcements. A shared result therefore expires after this time. */
     private static final Duration SHARED_FOR = Duration.ofSeconds(10);
 
     private final Requests requests;
@@ -40,7 +40,7 @@ final class ClosedEpochs {
     private final Map<Start, Read<List<Mark>>> pages = BoundedMaps.lastAdded(PAGES_MAX);
     private final Map<Long, Read<Map<Integer, List<Mark>>>> slices = BoundedMaps.lastAdded(PAGES_MAX);
 
-    /** Null if a read of announcements has ended since the last read of the epoch was requested. */
+    /** The shared result of {@link #epochAfterReads}. It is reset to null whenever a read of announcements ends, because it is then too old. */
     private @Nullable CompletableFuture<Epochs.Seen> afterReads;
 
     private record Start(long epoch, int slice, String entity) {}
@@ -65,7 +65,10 @@ final class ClosedEpochs {
         });
     }
 
-    /** Returns a read of the epoch that began after all announcements were read that {@link #read} has returned so far. */
+    /**
+     * Returns a read of the epoch that began after every read of announcements that has ended so far. Its first kept epoch shows whether
+     * announcements may have been deleted before they were read.
+     */
     synchronized CompletableFuture<Epochs.Seen> epochAfterReads() {
         if (afterReads == null || afterReads.isCompletedExceptionally()) afterReads = epochs.read();
         return afterReads;
@@ -95,7 +98,10 @@ final class ClosedEpochs {
                                 row -> row.getInt("slice"), Collectors.mapping(Mark::of, Collectors.toList()))));
     }
 
-    /** A full page may end among the announcements of its last entity, and gets the others too. */
+    /**
+     * Reads a page of announcements. An entity can have several announcements, and a full page may end among them. All announcements of the last
+     * entity of a full page are therefore read too.
+     */
     private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity, int size) {
         return requests.sendForAll(cql.findMarks(epoch, slice, entity, size)).thenCompose(page -> {
             var rest = page.size() < size

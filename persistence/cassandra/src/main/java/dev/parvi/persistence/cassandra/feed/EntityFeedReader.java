@@ -63,7 +63,7 @@ public final class EntityFeedReader {
         this.readers = requests.host().readers();
     }
 
-    /** Reads at most this many events, and stops when their size exceeds that of a page. */
+    /** Reads at most this many events, and stops when their total size exceeds {@link FeedPage#BYTES_MAX}. */
     CompletableFuture<FeedChunk> readChunk(Part part, int max) {
         return readChunk(part, max, 1);
     }
@@ -113,7 +113,7 @@ public final class EntityFeedReader {
         });
     }
 
-    /** An entity with retention has any number of emptied partitions. */
+    /** Continues at the first partition that still has events. Retention can leave any number of emptied partitions, too many to read one by one. */
     private CompletableFuture<Void> skipEmptied(Reading reading) {
         var entity = reading.part.entity;
         return partitions
@@ -129,8 +129,9 @@ public final class EntityFeedReader {
     }
 
     /**
-     * Ensures that the last plain append is delivered completely or not at all. Its events also seem to be missing if a takeover has just written them
-     * again, so the read ends only if the term is unchanged.
+     * Ensures that the last plain append is delivered completely or not at all. If a quorum has all its events, the read continues with them.
+     * Otherwise, either the append is incomplete, or a takeover has just written its events again with other timestamps. A takeover starts a new
+     * term, so the read ends before the append only if the term is unchanged.
      */
     private CompletableFuture<Void> makeCertain(Reading reading, PartitionState partition) {
         return conditionalWrites.findAdded(reading.part.entity, partition).thenCompose(added -> {
@@ -150,7 +151,7 @@ public final class EntityFeedReader {
      *
      * @param bucket the first partition
      * @param from the first revision
-     * @param repeatedFrom the revision from which on the events before the first epoch are delivered too
+     * @param repeatedFrom events of epochs before {@code firstEpoch} are normally skipped, but are delivered from this revision on
      * @param lastEpoch the last epoch to read; events that were announced later are delivered with their own epochs
      */
     record Part(String entity, long bucket, long from, long repeatedFrom, long firstEpoch, long lastEpoch) {
@@ -206,7 +207,10 @@ public final class EntityFeedReader {
         private final List<DamagedRecord> damaged = new ArrayList<>();
         private final Set<Added> added = new HashSet<>();
 
-        /** The partitions whose last append was read, by number. Faster readers may have passed its epoch before it landed. */
+        /**
+         * The partitions whose last append was read, by number. Faster readers may have passed the epoch of such an append before it landed, so
+         * {@link LateAppends} checks each of them before the chunk is returned.
+         */
         private final Map<Long, PartitionState> tails = new HashMap<>();
 
         private int wanted = ROWS_MIN;
@@ -268,8 +272,9 @@ public final class EntityFeedReader {
         }
 
         /**
-         * Returns whether the last append may be missing at a quorum. The row proves that an append of one event exists, unless the row
-         * belongs to an earlier term: a replica may still have a discarded event.
+         * Returns whether the row belongs to a last plain append that a quorum may not have completely. If that append has only one event, the row
+         * itself proves that it is complete. The row must have a timestamp of the current term for that, because a replica may still have a
+         * discarded event.
          */
         private boolean isUncertain(Row row, long head) {
             var plain = Cql.plain(row);
@@ -298,8 +303,9 @@ public final class EntityFeedReader {
         }
 
         /**
-         * Returns whether more events can follow. Events that were stored after the rows were read, and before the state of the partition
-         * was, are read first.
+         * Returns whether more events can follow, given a state of the partition that was read after the rows. If its head is beyond the rows,
+         * events may have been stored between the two reads, so the rows are read once more. Events that are still absent then, and not deleted,
+         * are reported as missing. After that, the read continues with the next partition if this partition is sealed.
          */
         boolean isBehind(PartitionState partition) {
             if (partition.head() >= next && !readsAgain) {

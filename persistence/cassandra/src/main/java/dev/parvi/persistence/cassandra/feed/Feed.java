@@ -24,8 +24,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the change feed: first the histories of all entities, in the order of their tokens, and then the announcements of one closed epoch
- * after the other. Reading advances the current epoch as long as an open epoch contains announcements.
+ * Reads the change feed. A reader without a cursor begins with a <i>walk</i>, which reads the histories of all entities in the order of their
+ * tokens. It then reads the announcements of one closed epoch after the other. As long as an open epoch contains announcements, readers also
+ * advance the current epoch, so that the open epoch closes.
  */
 public final class Feed {
     private static final int ENTITIES_MAX = 100;
@@ -34,7 +35,10 @@ public final class Feed {
     static final long PAUSE_MILLIS = 100;
     private static final Duration FULL_SEARCH_EVERY = Duration.ofSeconds(10);
 
-    /** {@link #next} reads a partition for each epoch, so it does not serve a reader that is further behind. */
+    /**
+     * {@link #next} reads a partition for each epoch after the cursor. It therefore returns 0 for a reader that is more than this many epochs
+     * behind.
+     */
     private static final long EPOCHS_AHEAD_MAX = 2 * Epochs.OPEN;
 
     private final Requests requests;
@@ -47,13 +51,13 @@ public final class Feed {
 
     private final FeedDelay delay = new FeedDelay();
 
-    /** The last epoch in which an announcement was found. No search is needed while it is open. */
+    /** The last epoch in which an announcement was found. While that epoch is open, {@link #hasMarks} needs no search of the open epochs. */
     private final AtomicLong markedEpoch = new AtomicLong(-1);
 
     /** A role that may only read cannot close epochs, so its walks deliver the events of open epochs too. */
     private volatile boolean isReadOnly;
 
-    /** The read before the last search of all open epochs that found nothing. */
+    /** The read of the epoch that preceded the last time when {@link #changeMark} searched all open epochs and found no announcement. */
     private volatile Epochs.@Nullable Seen lastQuiet;
 
     public Feed(Requests requests, FeedCql cql, Epochs epochs, RingWalk walk, EntityFeedReader entityReader) {
@@ -77,8 +81,12 @@ public final class Feed {
     }
 
     /**
-     * Returns the epoch if no open one has announcements. An append leaves one, which stays in an open epoch until that number grows. Only a writer
-     * that was paused uses an epoch before the current one, so a quiet store searches those less often.
+     * Returns the number of the current epoch if no open epoch has announcements, and otherwise an empty string. Every append leaves an
+     * announcement, whose epoch stays open until the current epoch grows. After an append, this method therefore never returns the same number
+     * again.
+     *
+     * <p>Only a writer that was paused announces in an epoch before the current epoch. While the store is quiet, the earlier open epochs are
+     * therefore searched only once in {@link #FULL_SEARCH_EVERY}.
      */
     public CompletableFuture<String> changeMark() {
         return epochs.read().thenCompose(seen -> {
@@ -119,8 +127,8 @@ public final class Feed {
     }
 
     /**
-     * Returns the first revision of the entity that is announced after the cursor, or 0. The epochs of the events would not show this: an append
-     * that took long is stored under an epoch that the reader has passed without finding it.
+     * Returns the first revision of the entity that is announced after the cursor, or 0. A slow append is stored under an epoch that the reader may
+     * have passed without finding it, and is then announced again. This method therefore reads the announcements, and not the epochs of the events.
      */
     public CompletableFuture<Long> next(String entity, String cursor) {
         return epochs.recent().thenCompose(seen -> {
@@ -130,7 +138,7 @@ public final class Feed {
             var isInSlice = slice == at.place() && !at.entity().isEmpty();
             var isNear = seen.first() <= first && first <= seen.current() && seen.current() - first <= EPOCHS_AHEAD_MAX;
             if (at.walks() || isInSlice || !isNear) return CompletableFuture.completedFuture(0L);
-            // A recent epoch may be one behind.
+            // A cached epoch may be one behind the current epoch, so the following epoch is searched too.
             var unread =
                     LongStream.rangeClosed(first, seen.current() + 1).boxed().toList();
             return cql.findMarksOf(entity, unread)
@@ -139,7 +147,10 @@ public final class Feed {
         });
     }
 
-    /** Callers know of a new event, which has an announcement. Any other announcement may belong to a fenced append, so the events decide then. */
+    /**
+     * Returns the first revision that these announcements cover, or 0. Callers ask because they know of a new event, so a single announcement must
+     * belong to that event. If there are several, some may belong to fenced appends, so the events themselves are read.
+     */
     private CompletableFuture<Long> firstOf(List<Mark> marks, long start) {
         if (marks.size() <= 1)
             return CompletableFuture.completedFuture(
@@ -156,13 +167,14 @@ public final class Feed {
             var at = cursor.isEmpty() ? FeedCursor.walk(seen.open()) : FeedCursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new PageDraft(slices, prefix, max, at, seen);
-            // Other readers may close epochs while this page is read, and it does not have their events.
+            // The delay is taken before the page is read. Other readers may close epochs meanwhile, but this page does
+            // not get the events of those epochs.
             page.delayMillis = delay.millisAt(seen);
             if (isAtEnd(at, seen)) return advanceEpoch(page).thenApply(moved -> page.toFeedPage(true));
             return fill(page, READS_MAX)
                     .thenCompose(isLast -> (at.walks() ? epochs.read() : closed.epochAfterReads()).thenApply(now -> {
-                        // Announcements are deleted only after the first kept epoch has moved past them. What was read
-                        // before that is complete.
+                        // Announcements are deleted only after the first kept epoch has moved past them. If the
+                        // cursor's epoch is still kept now, after the reads, then the page has missed none.
                         if (at.epoch() < now.first())
                             throw new LostCursor(cursor, "the announcements of its epoch were deleted");
                         return page.toFeedPage(isLast);
@@ -171,8 +183,11 @@ public final class Feed {
     }
 
     /**
-     * Readers at the end share the node's regular read of the epoch. That only delays them: it is no older than the last read of {@link #awaitStored}, and
-     * a search for announcements is shared for as long. A reader that is ahead of it must not stop in the middle of an epoch.
+     * Returns the read of the epoch on which a page is based. Most readers use the node's cached read, which can only delay their events. The
+     * cached read is never older than the last read of {@link #awaitStored}, and a search for announcements is shared for equally long.
+     *
+     * <p>A cursor may already be inside an epoch that the cached read still shows as open. Its reader would then stop in the middle of that epoch,
+     * so the epoch is read anew. It is also read anew for an empty cursor.
      */
     private CompletableFuture<Epochs.Seen> epochFor(Slices slices, String cursor) {
         return epochs.recent()
@@ -197,8 +212,11 @@ public final class Feed {
     }
 
     /**
-     * Leaves out the events of the epochs that follow the walk, which would deliver them again. The first last page must still have all that was
-     * acknowledged before the walk. So the walk waits at such an event until the epochs are closed that were open at its start.
+     * Reads the next entities of a walk. After the walk, the reader continues with the epochs from {@code at.epoch()} on. The walk leaves out the
+     * events of those epochs, which would otherwise be delivered twice.
+     *
+     * <p>However, when the reader first gets a page that is marked as the last, it must have every event that was acknowledged before the walk
+     * began. So when the walk meets an event that it leaves out, it waits until the epochs that were open at its start are closed.
      */
     private CompletableFuture<Void> readWalk(PageDraft page) {
         var at = page.at;
@@ -220,7 +238,7 @@ public final class Feed {
         });
     }
 
-    /** The next page tries again if the move fails, as it does when nodes contend for it. */
+    /** Advances the epoch for a waiting walk, and then pauses. The move can fail when nodes contend for it. The next page then tries again. */
     private CompletableFuture<Void> moveForWalk(Epochs.Seen seen) {
         return epochs.move(seen)
                 .exceptionally(failure -> {
@@ -256,7 +274,11 @@ public final class Feed {
         });
     }
 
-    /** Announcements are sorted by their bytes, so the other types can be skipped. Java sorts a text in the same way against ASCII. */
+    /**
+     * Returns the position after a full page of announcements that ends with the entity {@code last}. Cassandra sorts announcements by the bytes of
+     * their ids, so the cursor can skip the ids before and after the prefix. Java compares strings in another order, but both orders agree if one
+     * of the strings is ASCII. Nothing is skipped for any other prefix.
+     */
     private static FeedCursor afterMarks(PageDraft page, String last) {
         var prefix = page.prefix;
         if (last.startsWith(prefix) || !prefix.chars().allMatch(c -> c < 0x80)) return page.at.behind(last);
@@ -282,7 +304,8 @@ public final class Feed {
         var together = new ArrayList<Part>();
         while (!parts.isEmpty() && together.size() < Math.min(page.room(), page.parallelReads(parts.getFirst())))
             together.add(parts.remove());
-        // Only workers read some slices of one type. Copies, streams and FeedEnd need reads of their own.
+        // Only the workers of consumers share chunks. They are the only readers that ask for some slices of one type.
+        // Copies, streams and FeedEnd need reads of their own.
         var shares = !page.at.walks() && !page.prefix.isEmpty() && !page.slices.equals(Slices.ALL);
         var chunks = together.stream()
                 .map(part -> shares ? shared.read(part, page.room()) : entityReader.readChunk(part, page.room()))

@@ -9,12 +9,12 @@ import java.util.Base64;
  * The position of a reader in the feed.
  *
  * @param walks whether the reader still reads the histories of all entities
- * @param epoch the current epoch, or the first one after the walk
- * @param place the token after which the walk continues, or the slice of the epoch
- * @param entity the current entity; empty before the first one
+ * @param epoch the epoch that the reader is in; during a walk, the first epoch to read after the walk
+ * @param place during a walk, the token after which it continues; otherwise, the slice that the reader is in
+ * @param entity the current entity; empty before the first entity
  * @param bucket the entity's partition at which to continue
  * @param next the entity's revision at which to continue; {@link Long#MAX_VALUE} if all its events were delivered
- * @param start the epoch at which the reader has begun, if that was the end of the feed, and otherwise 0
+ * @param start for a reader that began at the end of the feed, the epoch at which it began; otherwise 0
  */
 record FeedCursor(boolean walks, long epoch, long place, String entity, long bucket, long next, long start) {
     private static final int PARTS = 6;
@@ -87,8 +87,9 @@ record FeedCursor(boolean walks, long epoch, long place, String entity, long buc
     }
 
     /**
-     * Uses only ASCII, because cursors are sent in headers. The start takes the place of the partition as a negative
-     * number. A reader then continues with the partition of the announcement.
+     * Encodes the cursor in ASCII, because cursors are sent in headers. The text has no field for {@code start}. If {@code start} is set, it is
+     * written as a negative number in the field of {@code bucket}. The parsed cursor then lacks the bucket, so its reader continues with the
+     * partition that the announcement names.
      */
     @Override
     public String toString() {

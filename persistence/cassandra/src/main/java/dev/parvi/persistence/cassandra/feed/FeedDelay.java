@@ -10,16 +10,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long events wait in open epochs. After an outage, those from before it are older than usual, because
- * epochs only advance while the feed is read. Thread-safe.
+ * Measures how long events wait in open epochs. Epochs normally advance because the feed is read, so they stand still during an outage. Events from
+ * before the outage then wait longer than usual. Thread-safe.
  */
 final class FeedDelay {
-    /** An epoch closes after {@link Epochs#OPEN} others, each of which may take longer than its minimum. */
+    /**
+     * The usual wait of an event. An epoch closes after {@link Epochs#OPEN} further epochs. Each epoch may last longer than its minimum, so three
+     * more are allowed for.
+     */
     private static final Duration USUAL = Epochs.LENGTH.multipliedBy(Epochs.OPEN + 3);
 
     private static final Duration SHARED_FOR = Epochs.LENGTH.dividedBy(2);
 
-    /** The last read of each epoch that is open. What was acknowledged before was announced in this epoch or an earlier one. */
+    /**
+     * For each open epoch, the last read that found it to be the current epoch. An append that was acknowledged before such a read was announced in
+     * that epoch or an earlier epoch.
+     */
     private final ArrayDeque<Seen> open = new ArrayDeque<>();
 
     private long completeNanos;
@@ -50,7 +56,10 @@ final class FeedDelay {
         onClosed(seen, seen);
     }
 
-    /** Records that all that was acknowledged before one read began is in epochs that a later read has seen closed. */
+    /**
+     * Records that the feed is complete up to the start of the read {@code before}: every append that was acknowledged by then is in an epoch that
+     * the read {@code later} has seen closed.
+     */
     synchronized void onClosed(Seen before, Seen later) {
         if (!isKnown || before.begun().nanos() - completeNanos > 0)
             completeNanos = before.begun().nanos();
@@ -58,9 +67,13 @@ final class FeedDelay {
         isKnown = true;
     }
 
-    /** Returns how much longer than usual events may have been waiting that were in open epochs when this read began. */
+    /**
+     * Considers the events that were in open epochs when this read began, and returns how much longer than usual they may have been waiting.
+     * Returns {@link Long#MAX_VALUE} if that is unknown.
+     */
     synchronized long millisAt(Seen seen) {
-        // Another reader has overtaken this one, which does not get the epochs that were closed meanwhile.
+        // Another reader has already seen later epochs closed. This reader does not get their events yet, so the
+        // recorded time does not apply to it.
         if (seen.open() < completeBelow) return Long.MAX_VALUE;
         if (!open.isEmpty() && open.getLast().current() == seen.current()) open.removeLast();
         open.add(seen);

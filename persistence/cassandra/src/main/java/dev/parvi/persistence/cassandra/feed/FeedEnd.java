@@ -18,22 +18,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
- * Finds a cursor behind all acknowledged events, which none of them follows later.
+ * Finds a cursor after all acknowledged events, such that the feed delivers none of these events after the cursor. Thread-safe.
  *
- * <p>Usually it ends the current epoch, and waits until the watermarks of all owners have passed it. No append of that epoch is under way then. If
- * a watermark does not follow, or a recent announcement has the time of a clock, it waits until the epoch is closed, which takes five seconds.
+ * <p>Usually this class ends the current epoch, and waits until the watermarks of all owners have passed that epoch. No append of the epoch is
+ * under way then. That is not enough if a watermark stays behind, or if a recent announcement can repeat earlier events. This class then waits
+ * until the epoch is closed, which takes five seconds.
  *
- * <p>Even that is not enough after a crash. No watermark covers the last appends of the failed owner, so their first reader announces
- * them again, perhaps months later. They are therefore read now, and the cursor is taken behind these announcements. Thread-safe.
+ * <p>Even that is not enough after a crash. No watermark covers the last appends of the failed owner, so their first reader announces them again,
+ * perhaps months later and so after the cursor. This class therefore reads those appends now, and takes the cursor after the new announcements.
  */
 public final class FeedEnd {
-    /** Shorter than half of the epochs that are kept at least. */
+    /**
+     * The interval of {@link #readBeforeExpiry}. That method begins to read announcements when half of the time for which they are kept has passed.
+     * The interval must therefore be shorter than the other half, even with the lowest {@code feed-epochs-kept}.
+     */
     public static final Duration CHECKED_EVERY = Duration.ofSeconds(20);
 
     private static final int PAGE = 5_000;
     private static final int SHARED_MAX = 100;
 
-    /** How many announcements of each slice are read to find one with the time of a clock. */
+    /** How many announcements of each slice {@link #hasOnlyOwnMarks} examines. */
     private static final int SAMPLE = 60;
 
     private final Requests requests;
@@ -64,7 +68,10 @@ public final class FeedEnd {
                 .thenApply(end -> FeedCursor.end(end).toString());
     }
 
-    /** Returns whether all owners pass the epoch before two more have ended. */
+    /**
+     * Advances the current epoch until the watermarks of all owners have passed {@code epoch}, and returns whether the cursor can follow that
+     * epoch. Gives up and returns false once two further epochs have ended.
+     */
     private CompletableFuture<Boolean> awaitPassed(long epoch, Epochs.Seen seen) {
         if (seen.current() > epoch + 2) return CompletableFuture.completedFuture(false);
         var passed = seen.current() > epoch ? havePassed(epoch, seen) : CompletableFuture.completedFuture(false);
@@ -76,7 +83,10 @@ public final class FeedEnd {
                         .thenCompose(later -> awaitPassed(epoch, later)));
     }
 
-    /** An unconfirmed append of an open epoch could still land there, before the cursor. */
+    /**
+     * Returns whether the watermarks of all active owners have reached the epoch. An unconfirmed append of an open epoch could still land in that
+     * epoch, and so before the cursor. The result is therefore false while an owner has such an append.
+     */
     private CompletableFuture<Boolean> havePassed(long epoch, Epochs.Seen seen) {
         return watermarks
                 .activeOwners()
@@ -86,7 +96,10 @@ public final class FeedEnd {
                         .allMatch(watermark -> watermark.epoch() >= epoch && !seen.finds(watermark.lastUnconfirmed())));
     }
 
-    /** Returns false if a recent announcement has the time of a clock: it repeats a late append, or its owner has no watermark. */
+    /**
+     * Returns whether the sampled recent announcements cover only the events of their own epochs. An announcement whose timestamp is the time of a
+     * clock covers earlier events too: it repeats a late append, or its owner has no watermark.
+     */
     private CompletableFuture<Boolean> hasOnlyOwnMarks(long epoch) {
         var recent =
                 LongStream.rangeClosed(epoch - Epochs.OPEN, epoch + 2).boxed().toList();
@@ -95,14 +108,21 @@ public final class FeedEnd {
                         marks.stream().flatMap(List::stream).map(Mark::of).noneMatch(Mark::hasTime));
     }
 
-    /** The owners are read first: the announcements for an owner that is retired by then precede the first wait. */
+    /**
+     * Waits until the stored events are in closed epochs, and returns the epoch for the cursor. Another node may be announcing the appends of a
+     * failed owner again, and then retires that owner. The active owners are therefore read before the wait: if an owner is no longer among them,
+     * its announcements are already stored, and the wait covers them.
+     */
     private CompletableFuture<Long> awaitClosed() {
         return watermarks
                 .activeOwners()
                 .thenCompose(owners -> feed.awaitStored().thenCompose(end -> behindFailed(owners, end)));
     }
 
-    /** Reads the last appends of failed owners while their announcements are kept, although no reader may have asked for the end. */
+    /**
+     * Reads the last appends of failed owners before their announcements are deleted. {@link #find} needs these appends to have been read, but may
+     * not be called for a long time, so this method runs periodically.
+     */
     public CompletableFuture<?> readBeforeExpiry(long epochsKept) {
         return epochs.recent()
                 .thenCompose(seen -> seen.current() <= epochsKept / 2
@@ -119,7 +139,10 @@ public final class FeedEnd {
                         haveFailed.contains(true) ? feed.awaitStored() : CompletableFuture.completedFuture(end));
     }
 
-    /** Returns whether the owner has failed. The watermark of a running owner passes each epoch before it closes. */
+    /**
+     * Reads the appends that the owner's watermark does not cover, and returns whether the owner has failed. The watermark of a running owner
+     * passes each epoch before that epoch closes, so an owner whose watermark is before {@code lastClosed} counts as failed.
+     */
     private CompletableFuture<Boolean> readUncovered(UUID owner, long lastClosed) {
         return watermarks.reaching(owner, lastClosed).thenCompose(found -> {
             var watermark = found.orElse(null);
@@ -134,7 +157,10 @@ public final class FeedEnd {
         });
     }
 
-    /** After a crash, many clients ask for the end at once. */
+    /**
+     * Reads the feed in these epochs, which announces late appends again. After a crash, many clients ask for the end at once, so they share one
+     * read.
+     */
     private synchronized CompletableFuture<Void> read(Range range) {
         return reads.compute(
                 range,

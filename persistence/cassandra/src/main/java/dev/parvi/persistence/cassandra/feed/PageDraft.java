@@ -17,12 +17,12 @@ import java.util.Objects;
 
 /** A page that {@link Feed} is filling. One thread at a time works on it. */
 final class PageDraft {
-    /** One history can fill a page of a walk, and the other reads are then wasted. */
+    /** How many entities a walk reads at once. One history can fill the page, and the other reads are then wasted, so the number is low. */
     private static final int PARALLEL_HISTORIES = 8;
 
     private static final int PARALLEL_CHANGES = 32;
 
-    /** A copy reads alone what 16 workers would share.  */
+    /** The most entities that a copy reads at once. A copy is a single reader of all 16 slices, so it may read as much as 16 workers together. */
     private static final int PARALLEL_COPIED = Slices.COUNT * PARALLEL_CHANGES;
 
     final Slices slices;
@@ -47,7 +47,8 @@ final class PageDraft {
         this.slices = slices;
         this.prefix = prefix;
         this.max = max;
-        // The cursor may be from a reader of more slices.
+        // The cursor may come from a reader of more slices, and point to a slice that this reader does not read. It
+        // then moves forward to this reader's first slice.
         var isOutside = !at.walks() && (at.place() < slices.first() || at.place() > slices.last());
         this.at = isOutside ? at.in(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first()) : at;
         this.seen = seen;
@@ -57,7 +58,10 @@ final class PageDraft {
         return prefix.isEmpty() && max >= ClosedEpochs.LARGE_PAGE;
     }
 
-    /** Reads beyond the end of the page are wasted, so a copy reads more at once only if this type has had few and small events. */
+    /**
+     * Returns how many entities to read at once. Reads that no longer fit into the page are wasted. A copy therefore exceeds the usual number only
+     * if the entities of this type have so far had few and small events.
+     */
     int parallelReads(Part next) {
         if (at.walks()) return PARALLEL_HISTORIES;
         var share = shares.get(typeOf(next));
@@ -90,7 +94,8 @@ final class PageDraft {
     /** Adds as much of the chunk as fits. */
     void add(Part part, FeedChunk chunk) {
         if (isOfCopy()) measure(part, chunk);
-        // The next listing begins with this entity. New entities could push it out of one that begins earlier.
+        // The cursor moves to just before this entity's token, so that the next listing begins with this entity. A
+        // listing has a limited length. If it began earlier, new entities could push this entity out of it.
         if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
         var damage = new ArrayDeque<>(chunk.damaged());
         for (var event : chunk.events()) {

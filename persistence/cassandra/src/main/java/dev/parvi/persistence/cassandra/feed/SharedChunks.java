@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets the workers of a node share the events that a closed epoch announces. Each gets what it would have read a moment earlier, and an append that
- * has landed since is announced again. Thread-safe.
+ * Lets the workers of a node share the events that a closed epoch announces. A worker gets what it would have read itself a moment earlier. It
+ * misses nothing by that, because an append that has landed since is late, and is announced again in a later epoch. Thread-safe.
  */
 final class SharedChunks {
     private static final Duration SHARED_FOR = Duration.ofSeconds(2);
@@ -31,7 +31,10 @@ final class SharedChunks {
         this.clocks = clocks;
     }
 
-    /** The result may have more events than the maximum. */
+    /**
+     * Reads a chunk, or shares a recent read. Another worker may have asked with a higher maximum, so the result may have more than {@code max}
+     * events.
+     */
     synchronized CompletableFuture<FeedChunk> read(Part part, int max) {
         var now = clocks.now();
         var known = reads.get(part);

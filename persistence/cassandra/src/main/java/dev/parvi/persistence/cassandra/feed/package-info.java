@@ -3,6 +3,23 @@
  *
  * <p>The {@linkplain dev.parvi.persistence.cassandra.epochs epochs} explain why the feed finds every append. The section on readers of the
  * {@linkplain dev.parvi.persistence.cassandra.history histories} explains why it delivers no event that a takeover discards.
+ *
+ * <h2>Repeated events</h2>
+ *
+ * <p>An append is announced again if nothing proves that the feed has it. Readers can therefore get events twice in these cases:
+ *
+ * <ul>
+ *   <li>A node has crashed, or was paused or cut off for more than about four seconds. The feed repeats the last append of each entity that the
+ *       node wrote in its last two seconds. Epochs last longer while the feed has no reader, and the feed then repeats such appends of the last 30
+ *       seconds.
+ *   <li>An append took more than about three seconds, so that its epoch may have closed. The feed repeats that append.
+ * </ul>
+ *
+ * <h2>Delay</h2>
+ *
+ * <p>The feed delivers an event when its epoch has closed, four to five seconds after the append. Consumers normally do not wait for that, because
+ * the node that stored an event passes it on at once. They depend on the feed if, for example, that node runs no consumers, or a consumer has just
+ * started or is overloaded.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.feed;

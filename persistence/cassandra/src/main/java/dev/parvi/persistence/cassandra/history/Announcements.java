@@ -23,8 +23,9 @@ public final class Announcements {
     }
 
     /**
-     * Announces that events are appended after this tail, and returns the state after the append. The epoch is read anew: with a recent one, an
-     * effect could get an earlier epoch than its cause on another node, and the end of an epoch would be no cut.
+     * Announces that events are appended after this tail, and returns the state after the append. A cached epoch may be behind the epoch in which
+     * another node has just stored the cause of this append. The effect would then precede its cause in the feed, and the end of an epoch would not
+     * be a consistent cut. This method therefore reads the epoch anew.
      *
      * @param after returns the state after the append under an epoch
      */
@@ -34,7 +35,8 @@ public final class Announcements {
                         seen,
                         epoch -> after.apply(Math.max(epoch, tail.epoch())).lastAppend(entity)))
                 .thenCompose(append -> {
-                    // An announcement covers all later events of its epoch.
+                    // An announcement covers all later events of its epoch. If the previous append has the same epoch,
+                    // no further announcement is needed.
                     var marked = append.epoch() == tail.epoch()
                             ? Futures.done()
                             : requests.send(cql.mark(append.epoch(), entity, tail.head() + 1, tail.bucket()));
@@ -43,8 +45,8 @@ public final class Announcements {
     }
 
     /**
-     * Returns whether the feed is certain to find an append that has just been stored. The epoch is read anew here too, because the clocks of a
-     * suspended machine would let an old one seem recent.
+     * Returns whether the feed is certain to find an append that has just been stored. The clocks of a suspended machine stand still, so an old
+     * cached epoch could seem recent. This method therefore reads the epoch anew.
      */
     CompletableFuture<Boolean> confirm(String entity, PartitionState after) {
         return epochs.read()

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /** A bounded queue of writes. It combines waiting appends of one entity, and completes each caller's future with its own result. */
 public final class AppendQueue {
     private static final long CHANGE_BYTES = 256;
-    /** Each record needs one or two statements, and a batch can contain 65,535. */
+    /** An append is one batch, which can contain 65,535 statements. Each record needs one statement, or two if it has a key. */
     private static final int RECORDS_MAX = 30_000;
 
     private final Appends appends;
@@ -72,7 +72,7 @@ public final class AppendQueue {
         return drained;
     }
 
-    /** Passes unexpected failures to the waiting callers. An exception would block the entity's queue permanently. */
+    /** Starts a group of writes. A thrown exception would block the entity's queue permanently, so it is passed to the waiting callers instead. */
     private static CompletableFuture<?> start(List<Write<?>> group, Runnable slot) {
         try {
             return group.get(0).run(group, slot);
@@ -112,7 +112,7 @@ public final class AppendQueue {
         if (--unanswered == 0 && closed) drained.complete(null);
     }
 
-    /** Executes appends, of which one entity has only one at a time. */
+    /** Executes appends. The queue passes on at most one append of each entity at a time. */
     @FunctionalInterface
     public interface Appends {
         /** @see CassandraAppends#execute */
@@ -176,7 +176,7 @@ public final class AppendQueue {
             this.append = append;
         }
 
-        /** Returns whether this append continues the last one, has the same writer, and does not exceed the limits of an append. */
+        /** Returns whether this append continues the group's last append, has the same writer, and keeps the group within the limits of one append. */
         @Override
         boolean joins(List<Write<?>> group) {
             if (!(group.get(group.size() - 1) instanceof AppendWrite before)) return false;

@@ -12,15 +12,20 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Judges whether the feed has found a last append whose owner has no watermark. The timestamp of a conditional write
- * is the time of its ballot. A serial read of the feed completes or supersedes each earlier ballot, so only a later one can have been missed. That
- * time is compared with the times of announcements, as long as these are kept.
+ * Judges whether the feed has found the last append of a partition, if the owner has no watermark that could prove it.
+ *
+ * <p>The write timestamp of a conditional write is the time of its Paxos ballot. When the feed reads a partition serially, that read completes or
+ * supersedes every earlier ballot. The feed can therefore have missed an append only if the ballot came after the read. This class compares the
+ * time of the ballot with the times of announcements, which is possible only as long as the announcements are kept.
  */
 public final class AppendTimings {
-    /** An epoch is open for four seconds at least, and clocks may differ by one. */
+    /**
+     * An epoch stays open for at least four seconds, and clocks may differ by a second. Up to three seconds after its announcement, an append is in
+     * time.
+     */
     private static final long IN_TIME_MICROS = TimeUnit.SECONDS.toMicros(Epochs.OPEN - 1);
 
-    /** How far to look for the second announcement of a slow writer that has survived. */
+    /** A slow writer that has survived announces its append again in a later epoch. This many epochs are searched for that announcement. */
     private static final int LATER_EPOCHS = 64;
 
     private final Requests requests;
@@ -32,10 +37,10 @@ public final class AppendTimings {
         IN_TIME,
         LATE,
 
-        /** A plain append has no time. No entity has loaded it yet, unless it was acknowledged. */
+        /** The append was plain, so its timestamp is not a time and cannot be compared. Unless it was acknowledged, no entity has loaded it yet. */
         PLAIN,
 
-        /** The announcements of its epoch are deleted. */
+        /** The announcements of the append's epoch are deleted, so there is no time to compare with. */
         EXPIRED
     }
 
@@ -50,8 +55,8 @@ public final class AppendTimings {
         if (tail.cas().isPlain()) return CompletableFuture.completedFuture(Timing.PLAIN);
         return epochs.read().thenCompose(seen -> {
             if (seen.finds(tail.epoch())) return CompletableFuture.completedFuture(Timing.IN_TIME);
-            // Other appends were plain ones. They were acknowledged, or a takeover has announced them after they
-            // landed.
+            // Only the first append of a partition is conditional, unless the partition has no term. Later appends were
+            // plain. They were either acknowledged, or announced by a takeover after they had landed.
             var isFirst = tail.from() <= tail.first() || tail.term().equals(Term.NONE);
             if (tail.epoch() < seen.first())
                 return CompletableFuture.completedFuture(isFirst ? Timing.EXPIRED : Timing.IN_TIME);
@@ -77,7 +82,11 @@ public final class AppendTimings {
                         : CompletableFuture.completedFuture(false));
     }
 
-    /** The announcement may have been late too. Then other entities were announced before it, in epochs that have closed this one. */
+    /**
+     * Returns whether the feed may have passed this epoch without finding the append. A short time between announcement and append is no proof,
+     * because the announcement itself may have been late. So this method also looks at the epochs whose start closed this epoch: if they have an
+     * announcement from before both writes were complete, the append was late.
+     */
     private CompletableFuture<Boolean> isLate(String entity, PartitionState tail, long epoch, long landedMicros) {
         return feedCql.findMarksOf(entity, List.of(epoch)).send(requests).thenCompose(marks -> {
             var announced = withTimes(marks)

@@ -85,15 +85,16 @@ public final class CassandraAppends {
     }
 
     /**
-     * Returns the result of the append, or an empty result if the history has changed meanwhile and nothing was stored. Fails with
-     * {@link Uncertain} if the append may have been stored. It can then be repeated: a recovery of the history finds what was stored, and
-     * prevents that more of the earlier attempt is stored later.
+     * Makes one attempt at the append. Returns its result, or an empty result if the history has changed meanwhile and nothing was stored.
+     *
+     * <p>Fails with {@link Uncertain} if the append may have been stored. Another attempt is then safe, because it first recovers the history. That
+     * recovery finds the events if they were stored, and otherwise ensures that a write of the earlier attempt cannot take effect later.
      */
     private CompletableFuture<Optional<AppendResult>> attempt(Append append) {
         var hold = fences.find(append.entity());
         if (hold != null && hold.tail().head() == append.expectedRevision()) return write(append, hold.tail());
-        // The entity had no events when it was recovered. The append is a conditional write, so it is refused if that
-        // has changed.
+        // If the cached tail shows an entity without events, no further recovery is needed. The first append is a
+        // conditional write, so it is refused if the entity has got events since.
         var known = append.expectedRevision() == 0 ? partitions.find(append.entity()) : null;
         if (known != null && !known.exists()) return write(append, known);
         return conditionalWrites
@@ -110,8 +111,8 @@ public final class CassandraAppends {
     }
 
     /**
-     * Determines the outcome of an append that was sent, by repeating it. Of all failures, only a missing response justifies another
-     * attempt.
+     * Determines the outcome of an append that was sent, by repeating it. Tries again after a transient failure, such as a missing response, until
+     * {@code resolve-timeout} has passed. Any other failure ends the attempts.
      */
     private CompletableFuture<AppendResult> resolve(Append append, Throwable last, long since, int tries) {
         if (requests.host().nanos() - since > settings.resolveTimeout().toNanos())
@@ -133,8 +134,8 @@ public final class CassandraAppends {
     }
 
     /**
-     * Converts a failure that another attempt cannot resolve. Damaged records are reported as such. Otherwise, the append may still have
-     * been stored.
+     * Converts a failure that another attempt cannot resolve. A damaged record is reported as such. After any other failure, the append may still
+     * have been stored, so its outcome is unknown.
      */
     private static RuntimeException unresolved(Append append, Throwable cause) {
         if (cause instanceof DamagedRecord damaged) return damaged;
@@ -167,7 +168,8 @@ public final class CassandraAppends {
     private CompletableFuture<Boolean> add(Append append, PartitionState tail, PartitionState after) {
         var entity = append.entity();
         var hold = fences.find(entity);
-        // A reader of the feed may have taken over the entity meanwhile, with events that this append does not expect.
+        // While the append was being announced, a reader of the feed may have taken over the entity. The history may
+        // then have events that this append does not expect, so the append is not sent.
         if (hold == null || hold.tail() != tail) return withdraw(entity, after);
         return inDoubt(requests.send(cql.add(append, after)))
                 .thenCompose(added -> confirm(entity, after, fences.check()))
@@ -183,7 +185,8 @@ public final class CassandraAppends {
     private CompletableFuture<Boolean> begin(Append append, PartitionState tail) {
         if (!tail.exists()) return agreeOn(append, tail);
         var sealed = tail.isSealed() ? CompletableFuture.completedFuture(true) : seal(append.entity(), tail);
-        // Reads the partition again, because the next one must include all deletions up to the seal.
+        // A new partition copies the deletion mark of the sealed partition. That mark may have changed before the seal,
+        // so the sealed partition is read again.
         return sealed.thenCompose(isSealed -> isSealed
                 ? partitions.at(append.entity(), tail.bucket()).thenCompose(last -> agreeOn(append, last.next()))
                 : CompletableFuture.completedFuture(false));
@@ -216,8 +219,9 @@ public final class CassandraAppends {
     }
 
     /**
-     * Confirms the announcement of a stored append, beside another read that had to begin after the write. An append that has missed its epoch is
-     * resolved like an append without a response, because the recovery announces it again.
+     * Confirms that the feed will find a stored append, and also waits for {@code otherRead}, such as the check for fences. If the append's epoch
+     * has closed meanwhile, this method fails with {@link Uncertain}, as if the write had got no response. The append is then resolved by a
+     * recovery, which announces it again.
      */
     private CompletableFuture<Void> confirm(String entity, PartitionState after, CompletableFuture<Void> otherRead) {
         return announcements
@@ -239,7 +243,8 @@ public final class CassandraAppends {
     }
 
     /**
-     * Marks writes without a response as uncertain. Seals are handled like appends, because another node may still complete either of them.
+     * Turns the failure of a write that got no response into {@link Uncertain}. This applies to seals as well as appends, because another node may
+     * still complete either write.
      */
     private static <T> CompletableFuture<T> inDoubt(CompletableFuture<T> written) {
         return written.exceptionallyCompose(failure -> {
@@ -255,7 +260,7 @@ public final class CassandraAppends {
         return requests.host().after(pause);
     }
 
-    /** A write that was sent and got no response. */
+    /** Signals that a write was sent and may have been stored, but cannot be acknowledged yet, for example because it got no response. */
     private static final class Uncertain extends RuntimeException {
         private final Throwable cause;
 

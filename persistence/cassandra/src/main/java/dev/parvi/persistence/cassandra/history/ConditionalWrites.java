@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes conditional writes: lightweight transactions at the end of a history, each after a fence against the owner. A store appends only
- * after a conditional write of its own. That write permanently decides which earlier plain appends are kept.
+ * Makes conditional writes, which are lightweight transactions at the end of a history. Before each such write, it writes a fence against the
+ * current owner. A store appends plainly only after a conditional write of its own. That write permanently decides which earlier plain appends are
+ * kept.
  */
 public final class ConditionalWrites {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ConditionalWrites");
@@ -34,7 +35,10 @@ public final class ConditionalWrites {
     private final OwnWatermark watermark;
     private final WritePermit permit;
 
-    /** Last appends that no takeover can discard any more. Nodes read the roster and the positions again and again. */
+    /**
+     * Caches the last appends that no takeover can discard any more. Nodes read the roster and the positions of consumers again and again, and each
+     * read would otherwise repeat the proof.
+     */
     private final Set<AppendId> proved =
             Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastUsed(PROVED_MAX)));
 
@@ -56,8 +60,8 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Returns whether the write was applied, which it is if the partition is still in this state. Sends nothing before the fence is
-     * written.
+     * Fences the owner, and then sends the conditional write. Returns whether the write was applied, which is the case if the partition still has
+     * the state {@code tail}.
      */
     CompletableFuture<Boolean> agree(String entity, PartitionState tail, Statement<?> change) {
         return raise(entity, tail)
@@ -75,7 +79,10 @@ public final class ConditionalWrites {
                         : takeOver(entity, 1));
     }
 
-    /** Returns the head, which may be a moment old. The owner needs no read of the entity, because another writer must first write a fence. */
+    /**
+     * Returns the head, which may be a moment old. Another store must write a fence before it changes the entity. So if this store is the owner and
+     * a recent check has found no fence, it returns the head from memory.
+     */
     public CompletableFuture<Long> recentHead(String entity) {
         var checked = owns(entity) ? fences.checkRecently() : CompletableFuture.<Void>completedFuture(null);
         return checked.thenCompose(done -> {
@@ -94,7 +101,10 @@ public final class ConditionalWrites {
         return fences.hasAcknowledged(entity, tail.bucket(), tail.term(), tail.head());
     }
 
-    /** Returns the end of the history for readers, at least up to this revision, without events that may still be discarded or that the feed may lack. */
+    /**
+     * Returns the end of the history for a reader that needs the events up to this revision. The reader gets no event that a takeover may still
+     * discard. If the reader needs the last append, this method also ensures that the feed has that append.
+     */
     public CompletableFuture<PartitionState> read(String entity, long revision) {
         return partitions
                 .reaching(entity, revision)
@@ -126,7 +136,10 @@ public final class ConditionalWrites {
         return CompletableFuture.completedFuture(tail);
     }
 
-    /** Reads the tail again. If the term is unchanged, the missing events were never acknowledged. */
+    /**
+     * Reads the tail again. If events of the last append were missing and the term is unchanged, no takeover has rewritten them. They were then
+     * never acknowledged, so the result leaves them out.
+     */
     private CompletableFuture<PartitionState> readAgain(
             String entity, long revision, PartitionState tail, boolean isMissing, int tries) {
         return partitions
@@ -137,9 +150,9 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Returns whether events that were added in this term, and read from a quorum, are certain to be kept. A store that starts a takeover
-     * from now on finds them. A store that started one before may have missed them. In that case, the result is false, and is returned
-     * after the takeover was decided.
+     * Returns whether events that were appended plainly in this term, and that the caller has read from a quorum, are certain to be kept. A
+     * takeover that starts from now on finds these events. A takeover that has already started may have missed them. In that case, this method
+     * waits until the takeover is decided, and returns false.
      */
     public CompletableFuture<Boolean> keeps(String entity, long bucket, Term term, long revision) {
         return fences.hasAcknowledged(entity, bucket, term, revision)
@@ -208,8 +221,10 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Commits whether the last append is kept. Returns an empty result if another store was faster. The feed must have a kept append first, because
-     * the write replaces the owner whose watermark could prove that.
+     * Commits whether the last append is kept. Returns an empty result if another store was faster.
+     *
+     * <p>The owner's watermark can prove that the feed has an append, but this write replaces the owner in the partition, so that proof is lost.
+     * Before it keeps an append, this method therefore ensures that the feed has it.
      */
     private CompletableFuture<Optional<PartitionState>> decide(String entity, PartitionState tail, List<Row> added) {
         var after = tail.takenOver(!added.isEmpty(), fences.self());
@@ -241,7 +256,8 @@ public final class ConditionalWrites {
     public CompletableFuture<List<Row>> findAdded(String entity, PartitionState tail) {
         if (!tail.cas().isPlain()) return CompletableFuture.completedFuture(List.of());
         return requests.sendForAll(cql.findAdded(entity, tail)).thenApply(rows -> {
-            // If a revision was discarded and used again, a replica may still have the old event.
+            // If a revision was discarded and used again, a replica may still have the old event. So only rows with a
+            // timestamp of this term count.
             var added = rows.stream()
                     .filter(row -> tail.isOfTerm(row.getLong("number"), row.getLong("time")))
                     .toList();

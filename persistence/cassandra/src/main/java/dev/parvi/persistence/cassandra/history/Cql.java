@@ -114,7 +114,8 @@ public final class Cql {
      */
     Statement<?> add(Append append, PartitionState after) {
         var rows = rows(append, after, true);
-        // The driver must not retry it: a refused retry would hide that the first attempt may have been executed.
+        // The statement is marked as not idempotent, so that the driver does not retry it. If a retry were refused, its
+        // error would hide that the first attempt may have been executed.
         return rows.size() == 1
                 ? ((BoundStatement) rows.get(0))
                         .setConsistencyLevel(scope.quorum())
@@ -178,8 +179,8 @@ public final class Cql {
     }
 
     /**
-     * Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. They keep their epoch:
-     * in a later one, they would follow their effects.
+     * Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. The events keep their
+     * epoch. Their effects may already be stored, and with a later epoch the events would follow these effects in the feed.
      */
     Statement<?> repeat(String entity, PartitionState tail, PartitionState after, List<Row> events) {
         var batch = conditional(change(entity, tail, after));
@@ -251,8 +252,8 @@ public final class Cql {
     }
 
     /**
-     * Finds the last entities that one of these stores has taken over, and their total number. Both come from one cell, so they are
-     * consistent.
+     * Finds the last entities that the taker has taken over from this owner, and the total number that it has taken. The number is the write
+     * timestamp of the cell with the entities, so both values always belong to the same write.
      */
     Statement<?> findFenced(UUID owner, UUID taker) {
         return quorum(findFenced.bind(owner, taker));

@@ -5,10 +5,10 @@ import dev.parvi.entity.util.Futures;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes events from the start of a history. The deletion is first recorded in the last partition, so that the events are not reported as
- * missing. The partitions before it are then emptied, the oldest first. Empty partitions therefore precede the others, and the next
- * deletion finds and completes what a crash has interrupted. Each step is conditional on an unchanged partition, so a step that is executed
- * late has no effect.
+ * Deletes events from the start of a history. The deletion is first recorded in the last partition, so that readers do not report the events as
+ * missing. The earlier partitions are then emptied, the oldest first. Empty partitions therefore precede all others, which lets the next deletion
+ * find and complete a deletion that a crash has interrupted. Each step is conditional on an unchanged partition, so a step that is executed late
+ * has no effect.
  */
 public final class Deletions {
     private static final int TRIES_MAX = 5;
@@ -29,7 +29,10 @@ public final class Deletions {
         return mark(entity, revision, 1).whenComplete((done, failure) -> partitions.forget(entity));
     }
 
-    /** Adds a sealed partition that stands for the events up to this revision. Deleting all events seals the partition before it. */
+    /**
+     * Moves the head forward to this revision, as if the events up to it had been stored and deleted. It first deletes all events, which seals the
+     * last partition. It then adds a sealed partition without events, whose head is the revision.
+     */
     public CompletableFuture<Void> skipTo(String entity, long revision) {
         return conditionalWrites
                 .recover(entity)
@@ -60,8 +63,9 @@ public final class Deletions {
             var last = Math.min(revision, tail.head());
             if (last == 0) return CompletableFuture.completedFuture(null);
             if (last <= tail.deleted()) return emptyBefore(entity, tail, tail.deleted());
-            // The next partition copies the deletion mark of this one when it is created, and would miss a later
-            // change. It is therefore created first, and then records the deletion.
+            // The tail is sealed, so another store may be creating the next partition, with a copy of the tail's
+            // deletion mark. That copy would miss a later change of the mark. The next partition is therefore created
+            // first, and the deletion is recorded there.
             if (tail.isSealed())
                 return begin(entity, tail.next()).thenCompose(begun -> mark(entity, revision, tries + 1));
             return delete(entity, tail, last)
@@ -79,8 +83,8 @@ public final class Deletions {
     }
 
     /**
-     * Deletes events of one partition. Its keys can only be deleted all at once, including those of later events. A partition without
-     * events is therefore sealed.
+     * Deletes events of one partition. The rows of its idempotency keys can only be deleted all at once, which happens when no event is left. That
+     * deletion would also hide the keys of events that are appended later, so an emptied partition is sealed.
      */
     private CompletableFuture<Boolean> delete(String entity, PartitionState partition, long revision) {
         var isSealed = partition.isSealed() || revision >= partition.head();
@@ -93,7 +97,7 @@ public final class Deletions {
                 .thenCompose(first -> empty(entity, first, tail.bucket(), revision));
     }
 
-    /** Returns the partition after the last empty one before this. */
+    /** Searches backwards from {@code before} for an emptied partition. Returns the number of the partition after it, or 0 if there is none. */
     private CompletableFuture<Long> firstWithEvents(String entity, long before) {
         if (before == 0) return CompletableFuture.completedFuture(0L);
         return partitions

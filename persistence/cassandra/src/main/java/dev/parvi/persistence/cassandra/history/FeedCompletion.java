@@ -13,9 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
- * Writes the last announcements again, from the events. Cassandra's snapshots of two tables are from different moments, so a restored event may lack
- * its announcement although a watermark vouches for it. Each goes into its own epoch, so readers get no event twice or out of order. The
- * current epoch may be older than the events too, and is then moved past them.
+ * Completes the change feed of a restored keyspace, by deriving the most recent announcements from the events and writing them again.
+ *
+ * <p>Cassandra's snapshots of two tables are from different moments. A restored event may therefore lack its announcement, although a watermark
+ * states that the feed has the event. Each announcement is written into the epoch of its event, so readers get no event twice or out of order. The
+ * restored current epoch may also be older than the events, and is then moved past them.
  */
 public final class FeedCompletion {
     /** Epochs last a second or longer, so this covers snapshots that were taken within an hour. */
@@ -44,8 +46,9 @@ public final class FeedCompletion {
     }
 
     /**
-     * Handles one page of entities, and returns the cursor of the next one, or an empty string after the last. Only the last page reports {@link
-     * Leftovers}, so that an export can rely on the feed.
+     * Handles one page of entities, and returns the cursor of the next page, or an empty string after the last page. A keyspace with
+     * {@link Leftovers} may still be exported, and an export needs a complete feed. Leftovers are therefore reported only after the last page is
+     * handled.
      */
     public CompletableFuture<String> completePage(String cursor) {
         var scanned = new ArrayList<Row>();
@@ -68,7 +71,10 @@ public final class FeedCompletion {
         return Cql.tail(row.getLong("bucket"), row);
     }
 
-    /** Counts back from the last announcement, because the current epoch may be from a later snapshot. */
+    /**
+     * Finds the first epoch to complete. The current epoch may come from a later snapshot than the announcements, so this method counts
+     * {@link #EPOCHS} back from the last announcement instead.
+     */
     private CompletableFuture<Void> findFirstEpoch() {
         return epochs.read().thenCompose(seen -> {
             var last = new AtomicLong(seen.current());
@@ -92,7 +98,7 @@ public final class FeedCompletion {
                         : complete(entity, tail.bucket()));
     }
 
-    /** Goes back to the partition that has an older event. */
+    /** Announces the recent events of this partition. Continues with earlier partitions until it finds an event from before {@link #firstEpoch}. */
     private CompletableFuture<Void> complete(String entity, long bucket) {
         return requests.sendForAll(cql.findEvents(entity, bucket)).thenCompose(rows -> {
             var firstRevisions = new TreeMap<Long, Long>();

@@ -36,13 +36,19 @@ public final class Fences {
      * {@code ring_delay_ms}, before it serves requests. The difference covers a fence that was being written when the server was lost.
      */
     static final Duration GAP_MAX = Duration.ofSeconds(20);
-    /** The interval of periodic checks. They keep the entities of a store that does not append. */
+    /** The interval of periodic checks. Each append also checks, but without periodic checks an idle store would exceed {@link #GAP_MAX}. */
     private static final Duration CHECK_INTERVAL = GAP_MAX.dividedBy(4);
 
-    /** The workers of a node check their positions at the same moments. */
+    /**
+     * How long {@link #checkRecently} reuses a check. The workers of a node read the heads of their positions at the same moments, so one check
+     * serves them all.
+     */
     static final Duration SHARED_FOR = Duration.ofMillis(100);
 
-    /** If another store takes over more entities between two checks, the owner gives up all its entities. */
+    /**
+     * A fence names only this many of the last entities. If another store takes over more between two checks, the owner cannot find out which
+     * entities it has lost, and gives up all of them.
+     */
     private static final int NAMES_MAX = 512;
 
     private final UUID self;
@@ -60,7 +66,7 @@ public final class Fences {
 
     private record Check(Moment asked, CompletableFuture<Void> done) {}
 
-    /** @param entitiesMax of each type */
+    /** @param entitiesMax the number of entities of each type that this store can own at a time */
     public Fences(Requests requests, Cql cql, int entitiesMax) {
         var host = requests.host();
         this.self = host.newId();

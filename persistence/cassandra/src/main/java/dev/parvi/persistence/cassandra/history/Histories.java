@@ -111,7 +111,10 @@ public final class Histories {
                 .thenApply(done -> differs.isEmpty() && !expected.hasNext());
     }
 
-    /** Returns the events whose key has one of these hashes, newest first. Like any read, it shows the last append only when that is settled. */
+    /**
+     * Returns the events whose key has one of these hashes, newest first. A takeover may still discard the last append. So, like any read, this
+     * method returns an event of that append only when the append is certain to be kept.
+     */
     public CompletableFuture<List<StoredEvent>> find(String entity, List<Long> keyHashes) {
         return partitions
                 .reaching(entity, 0)

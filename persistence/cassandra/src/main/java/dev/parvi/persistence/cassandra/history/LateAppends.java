@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Ensures that the change feed has the last append of a partition before anyone is shown it. Its writer may have failed, and the append may have
- * landed after readers passed its epoch. It is announced again unless the store has a proof that the feed finds it. Thread-safe.
+ * Ensures that the change feed has the last append of a partition before a load or a read returns that append. The append may have landed after the
+ * readers of the feed had passed its epoch, and its writer may have failed before it could announce the append again. This class therefore
+ * announces the append again, unless the store has a proof that the feed finds it. Thread-safe.
  */
 public final class LateAppends {
     private static final int TRIES_MAX = 5;
@@ -33,8 +34,9 @@ public final class LateAppends {
     private final AppendTimings timings;
 
     /**
-     * The appends whose proof has needed reads, because all consumers ask for the same ones. An open epoch is not remembered: if the feed delivered
-     * an event without a stored proof, a load could repeat it months later.
+     * Caches the appends whose proof has needed reads, because all consumers ask for the same appends. An append whose only proof is that its epoch
+     * is still open is not cached. That proof is not stored, so the feed would deliver the append without a stored proof, and a load could announce
+     * it again months later.
      */
     private final Set<AppendId> proven =
             Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastAdded(PROVEN_MAX)));
@@ -54,14 +56,15 @@ public final class LateAppends {
         this.partitions = partitions;
     }
 
-    /** For a store that will own the entity. The last append must be committed, or have been found at a quorum. */
+    /** Ensures that the feed has the last append before this store becomes the owner. The append must be committed, or have been found at a quorum. */
     CompletableFuture<Void> beforeLoad(String entity, PartitionState tail) {
         return ensure(entity, tail, true);
     }
 
     /**
-     * For a reader. It leaves appends without a watermark alone, which have no proof: one pass over the store would repeat an event of each
-     * entity. A role that may only read leaves the announcement to the nodes.
+     * Ensures that the feed has the last append before a reader gets it. If the owner has no watermark, its append may have no proof, and one pass
+     * over the store would repeat an event of each such entity. This method therefore does not announce such appends. A role that may only read
+     * cannot announce at all, and leaves that to the nodes.
      */
     public CompletableFuture<Void> beforeRead(String entity, PartitionState tail) {
         if (!tail.endsWithAppend()) return Futures.done();
@@ -70,7 +73,10 @@ public final class LateAppends {
                         RequestFailure.isReadOnly(failure) ? Futures.done() : CompletableFuture.failedFuture(failure));
     }
 
-    /** Returns whether readers of the feed need the last append. None reads the logs that belong to one store, such as the roster. */
+    /**
+     * Returns whether readers of the feed need the last append. They do not need deleted events, or logs that belong to one store, such as the
+     * roster.
+     */
     static boolean isNeeded(String entity, PartitionState tail) {
         return tail.lastCount() > 0
                 && tail.head() > tail.deleted()
@@ -80,7 +86,8 @@ public final class LateAppends {
     private CompletableFuture<Void> ensure(String entity, PartitionState tail, boolean isLoad) {
         if (!isNeeded(entity, tail)) return Futures.done();
         var append = tail.lastAppend(entity);
-        // No watermark need have reached an open epoch, so a cached one is then not read again.
+        // Asking for epoch 0 accepts any cached watermark, and so saves a read. That is enough if the append has
+        // another proof, such as an epoch that is still open.
         var found = epochs.recent()
                 .thenCompose(seen -> watermarks.reaching(
                         append.owner(),
@@ -88,7 +95,8 @@ public final class LateAppends {
                                 ? 0
                                 : append.epoch()));
         return found.thenCompose(known -> {
-            // An owner with a watermark has ensured the last append before any other write of its own.
+            // Before any other write, an owner with a watermark ensures that the feed has the last append. So if the
+            // partition's last write was not an append, that append needs no further proof.
             boolean isSettled = known.map(watermark -> !tail.endsWithAppend() || watermark.covers(append.epoch()))
                     .orElse(!isLoad);
             if (isSettled || proven.contains(append)) return Futures.done();
@@ -99,7 +107,11 @@ public final class LateAppends {
         });
     }
 
-    /** The epoch was read before the proofs are. If this process pauses after them, its announcement therefore repeats nothing in a later epoch. */
+    /**
+     * Announces the append in the current epoch of {@code seen}, unless it has a proof. The caller has read {@code seen} before this method looks
+     * for proofs. If this process pauses after finding none, its announcement still goes into that old epoch, and so repeats no event in a later
+     * epoch.
+     */
     private CompletableFuture<Void> announceUnlessProven(
             AppendId append, PartitionState tail, Epochs.Seen seen, int tries) {
         if (tries > TRIES_MAX)

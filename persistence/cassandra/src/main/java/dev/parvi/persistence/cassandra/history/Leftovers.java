@@ -6,9 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds writes in a restored keyspace whose earlier writes are missing, if they would hide new events. A plain append of a later term has higher
- * timestamps than the next owner's, and a later partition takes the place of the one that an owner would begin. Other leftovers are either a
- * part of the history, or leave a gap that {@code parvi verify} reports.
+ * Finds leftovers in a restored keyspace: writes that were restored although the writes before them were not. Two kinds would hide new events:
+ *
+ * <ul>
+ *   <li>A plain append of a later term has higher timestamps than the appends of the next owner, and would win against them.
+ *   <li>A partition that follows an unsealed partition takes the place of the partition that an owner would create next.
+ * </ul>
+ *
+ * <p>Other leftovers either are a part of the history, or leave a gap that {@code parvi verify} reports.
  */
 final class Leftovers {
     private static final String CURE = "is followed by data from a later moment, which would hide new events."
@@ -22,7 +27,10 @@ final class Leftovers {
         this.partitions = partitions;
     }
 
-    /** A scan can see a write of a running node before an earlier one, so only later serial reads count. */
+    /**
+     * Checks one scanned partition. While a node is running, a scan can see a write without the write before it, which looks like a leftover. A
+     * suspicion therefore counts only if a later serial read confirms it.
+     */
     CompletableFuture<Void> check(String entity, PartitionState scanned) {
         var plain = scanned.cas().plain();
         var ofTerm = !plain.isAfter(scanned.term())

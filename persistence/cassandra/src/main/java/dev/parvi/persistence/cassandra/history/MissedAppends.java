@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches the appends of owners without a watermark for events that entities have loaded, but that the feed may lack. Their takeovers announced no conditional
- * append again. The next event of the entity did, so only its last append can be missing.
+ * Searches for events that entities have loaded, but that the feed may lack. This concerns only owners without a watermark: when such an owner took
+ * over an entity, it did not announce a late conditional append again. The entity's next event did announce that append, so only the last append of
+ * an entity can be missing.
  */
 public final class MissedAppends {
     private static final int PAGE = 500;
@@ -34,7 +35,7 @@ public final class MissedAppends {
         this.lateAppends = lateAppends;
     }
 
-    /** Returns the first revision of each such append, by its log. Blocks for long. */
+    /** Returns the first revision of each append that the feed may lack, by the name of its log. Reads the whole store, and so blocks for long. */
     public Map<String, Long> find(RingWalk walk, boolean announces) {
         var found = new ConcurrentSkipListMap<String, Long>();
         var expired = new AtomicLong();

@@ -93,7 +93,7 @@ public final class PartitionState {
         return is.cas.term();
     }
 
-    /** Returns the partition after this one, which must be sealed. */
+    /** Returns the state of the next partition, which does not exist yet. This partition must be sealed. */
     PartitionState next() {
         var next = new Draft(is);
         next.bucket++;
@@ -159,8 +159,9 @@ public final class PartitionState {
      * Otherwise, it is discarded, and was never acknowledged.
      */
     PartitionState takenOver(boolean isLastThere, UUID self) {
-        // Version 2 deleted the keys of a partition with a timestamp of the clock, which hides keys that are added
-        // plainly.
+        // A partition without a term is from schema version 2. If its keys were deleted, that deletion has the
+        // timestamp of a clock. Plain appends have far lower timestamps, so the deletion would hide their keys. Such a
+        // partition is therefore sealed.
         var mustSeal = is.cas.term().equals(Term.NONE) && is.deleted >= is.first;
         var kept = isLastThere || !is.cas.isPlain() ? this : withoutLast();
         return kept.afterConditionalWrite(mustSeal, is.deleted, self);
@@ -191,7 +192,10 @@ public final class PartitionState {
         return is.cas.isPlain() && is.from <= revision && revision <= is.head;
     }
 
-    /** Returns whether the last write to the partition was an append. Only the first conditional write can be one. */
+    /**
+     * Returns whether the last write to the partition was an append. That is either a plain append, or the conditional write that created the
+     * partition with its first events. Later conditional writes never append.
+     */
     boolean endsWithAppend() {
         return is.cas.isPlain() || term().number() == 1 && is.from == is.first && is.head >= is.first;
     }
@@ -217,7 +221,7 @@ public final class PartitionState {
         return is.bucket == bucket && term().equals(term);
     }
 
-    /** A mutable state for construction. Every number is set by its name, because most of them could be confused. */
+    /** A mutable state for construction. Most fields are numbers that a constructor's arguments could swap, so each is set by its name. */
     static final class Draft {
         long bucket;
         long first = 1;

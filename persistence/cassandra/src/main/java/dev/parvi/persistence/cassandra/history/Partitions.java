@@ -13,7 +13,7 @@ public final class Partitions {
     private final Requests requests;
     private final RecentEntities<PartitionState> tails;
 
-    /** @param entitiesMax of each type */
+    /** @param entitiesMax the number of tails to cache for each entity type */
     public Partitions(Requests requests, Cql cql, int entitiesMax) {
         this.tails = new RecentEntities<>(entitiesMax);
         this.cql = cql;
@@ -28,8 +28,8 @@ public final class Partitions {
     }
 
     /**
-     * Returns the last partition. Most entities have only one. Otherwise, all partitions but the last are sealed, and it is found by
-     * exponential search.
+     * Returns the last partition. Most entities have only one partition. If there are more, all but the last are sealed, so an exponential search
+     * for the first unsealed partition finds it.
      */
     public CompletableFuture<PartitionState> last(String entity) {
         return at(entity, 0).thenCompose(first -> {
@@ -47,8 +47,8 @@ public final class Partitions {
     }
 
     /**
-     * Returns a tail that locates every event up to this revision. A cached tail is sufficient if it reaches that far: stored events do not
-     * move, and the caller knows the revision from the cluster.
+     * Returns a tail that locates every event up to this revision. Stored events never move to another partition, so a cached tail is sufficient if
+     * it reaches that revision. Otherwise, the tail is read.
      */
     public CompletableFuture<PartitionState> reaching(String entity, long revision) {
         var known = find(entity);

@@ -56,8 +56,8 @@ final class PerEntityQueue<W> {
             }
             var slot = new Slot();
             var end = run.start(group, slot);
-            // A group that is already complete is not handled by a callback: thousands of refused writes would
-            // recurse.
+            // A callback on a complete future runs at once, and would call this method again. Thousands of refused
+            // writes would then overflow the stack, so a group that is already complete is handled in this loop.
             if (end.isDone()) leave(lane, slot);
             else end.whenComplete((done, failure) -> onDone(lane, slot));
         }

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
  * .outcomes/TYPE/ID} and {@code .steps/CONSUMER/TYPE/ID}, count as types of their own. Not thread-safe.
  */
 public final class RecentEntities<V> {
-    /** Other persistent actors may have any ids. Further types share one limit, so that the memory is bounded. */
+    /**
+     * The type is the start of an id, and other persistent actors may have any ids, so there can be any number of types. To bound the memory, all
+     * types beyond this number share one map.
+     */
     private static final int TYPES_MAX = 1_000;
 
     private final int sizeMax;
     private final Map<String, Map<String, V>> byType = new HashMap<>();
 
-    /** @param sizeMax for each type */
+    /** @param sizeMax the number of entities to keep for each type */
     public RecentEntities(int sizeMax) {
         this.sizeMax = sizeMax;
     }

@@ -15,9 +15,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Lists entities in the order of the tokens of their first partitions, which are never deleted. An entity can only be missed if two
- * partitions have the same token and are separated by the end of a page. Among 100 million partitions, the probability that any two have
- * the same token is 1 in 4,000.
+ * Lists entities in the order of the tokens of their first partitions, which are never deleted. Each page continues after the last token of the
+ * previous page. An entity can therefore be missed only if two partitions have the same token and a page ends between them. Among 100 million
+ * partitions, the probability that any two have the same token is 1 in 4,000.
  */
 public final class RingWalk {
     private final Requests requests;
@@ -42,7 +42,7 @@ public final class RingWalk {
         });
     }
 
-    /** @param onPartition gets the state of each partition, also of later ones */
+    /** @param onPartition gets the row of every scanned partition, not only of each entity's first partition */
     CompletableFuture<EntityPage> scan(String prefix, String cursor, int max, Consumer<Row> onPartition) {
         long place;
         try {
@@ -76,7 +76,8 @@ public final class RingWalk {
                     var read =
                             cql.findPartitions(start, end, max - found.size()).setRoutingToken(new Murmur3Token(end));
                     return requests.sendForAll(read).thenApply(rows -> {
-                        // A change of the ring may have split the range meanwhile.
+                        // A change of the ring may have split the range meanwhile. The rows are then dropped, and the
+                        // shorter range is read.
                         if (requests.rangeEnd(start + 1) < end) return true;
                         found.addAll(rows);
                         reached.set(end);

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 public record Term(long number) {
     static final Term NONE = new Term(0);
 
-    /** Covers more revisions than one append can add, so that plain writes of a later term always have higher timestamps. */
+    /**
+     * A new term reuses at most the revisions of one discarded append. These bits cover more revisions than an append can have, so the plain writes
+     * of a later term always have higher timestamps.
+     */
     private static final int REVISION_BITS = 20;
 
     static Term of(@Nullable Long column) {

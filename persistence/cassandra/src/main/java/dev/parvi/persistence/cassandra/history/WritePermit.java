@@ -5,9 +5,14 @@ import dev.parvi.core.membership.Roster;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stops the writes of a node that the roster has removed. Cassandra cannot read the roster in the same transaction, so the check lies between
- * the read of an entity and the conditional write: a successor that has taken the entity over before the read has removed this node before the
- * check, and one that comes later makes the condition fail or finds the write.
+ * Stops the writes of a node that the roster has removed. Cassandra cannot read the roster in the transaction of a write. A node therefore reads
+ * the entity, then checks the roster, and then makes its conditional write. A successor removes the node from the roster before it takes over the
+ * entity, which leaves two cases:
+ *
+ * <ul>
+ *   <li>The successor took over before the node's read. The removal then preceded the check, so the check fails.
+ *   <li>The successor takes over after the node's read. Then either the condition of the node's write fails, or the successor finds that write.
+ * </ul>
  */
 public final class WritePermit {
     private volatile Ownership ownership = Ownership.ALWAYS;
@@ -16,7 +21,10 @@ public final class WritePermit {
         ownership = ofNode;
     }
 
-    /** Fails with {@link dev.parvi.entity.NotServing} if this node must not write. The roster itself is protected by its revision. */
+    /**
+     * Fails with {@link dev.parvi.entity.NotServing} if this node must not write. Writes to the roster itself are always permitted, because their
+     * expected revision already fences them.
+     */
     public CompletableFuture<Void> check(String entity) {
         return entity.equals(Roster.LOG) ? CompletableFuture.completedFuture(null) : ownership.confirm();
     }

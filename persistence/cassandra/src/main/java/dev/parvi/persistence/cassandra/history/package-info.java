@@ -24,7 +24,7 @@
  * <h2>Writes</h2>
  *
  * <p><b>An owner appends</b> ({@code CassandraAppends}): it inserts the events and waits for a quorum. It then checks for fences at a
- * quorum, and acknowledges the append only if no fence names the entity. One check serves all appends that wait for one.
+ * quorum, and acknowledges the append only if no fence names the entity. Concurrent appends share one check.
  *
  * <p><b>Another store takes over</b> ({@code ConditionalWrites}) in four steps:
  *
@@ -44,7 +44,7 @@
  *   <li><b>At most one append is undecided.</b> An owner sends the next append only after the previous one was acknowledged ({@code
  *       PerEntityQueue}). A new owner therefore decides about one append at most.
  *   <li><b>Discarded events do not return.</b> The timestamps of plain writes are not times. They grow with term and revision, and are
- *       lower than those of all conditional writes. A mutation of an old term that arrives late, through a hint or a repair, does not
+ *       lower than the timestamps of all conditional writes. A mutation of an old term that arrives late, through a hint or a repair, does not
  *       replace existing values, and events after the head are ignored.
  *   <li><b>An owner that finds a fence decides nothing itself.</b> It takes over the entity again, and then compares the writer and the
  *       bytes at the revisions of its append. If they differ, the append was fenced.
@@ -58,8 +58,9 @@
  * <h2>Removed nodes</h2>
  *
  * <p>A node that is paused after its check of the roster ({@code WritePermit}) may store one append after its removal, which it does not
- * acknowledge. If the entity has events, the takeover keeps or discards that append for good. A new entity has no owner to fence, so its next
- * owner reads the head before each answer without events, until its own first append ({@code Sequencer.expectLateAppend}).
+ * acknowledge. If the entity has events, the takeover keeps or discards that append for good. An entity without events has no owner to fence, so
+ * the late append can still create it. Until its own first append, the next node therefore reads the head before each answer that stores no events
+ * ({@code Sequencer.expectLateAppend}).
  *
  * <h2>Lost responses</h2>
  *
@@ -75,15 +76,21 @@
  *
  * <h2>Time</h2>
  *
- * <p>Clocks do not order events. One duration matters: a fence is written once, and can be lost with a server that fails permanently. An
- * owner therefore gives up all its entities if it has not checked for fences for a time that is shorter than the replacement of a server
- * takes ({@code Fences}). Beyond that, the store relies on {@linkplain dev.parvi.persistence.cassandra.ring reads that find each write at a quorum},
- * and on commit logs that are synced before an acknowledgement.
+ * <p>Clocks do not order events, but one duration matters. A fence is written once, and can be lost when a server fails permanently and is
+ * replaced. A replacement takes at least 30 seconds, so an owner gives up all its entities if it has not checked for fences for 20 seconds
+ * ({@code Fences}). Beyond that, the store relies on {@linkplain dev.parvi.persistence.cassandra.ring reads that find each write at a quorum}, and
+ * on commit logs that are synced before an acknowledgement.
  *
  * <h2>The change feed and snapshots</h2>
  *
  * <p>Before an append, {@code Announcements} announces the entity in {@linkplain dev.parvi.persistence.cassandra.epochs an epoch} of the change
  * feed, and {@code LateAppends} does so again if its writer has failed. Snapshots are plain writes, because the loss of a snapshot costs only time.
+ *
+ * <h2>Cost</h2>
+ *
+ * <p>Most appends need a second write, their announcement. An append therefore costs a server about three times the processor time of a plain
+ * insert, and a command waits for two syncs of the commit log. Each write keeps a thread of the server until its sync, so a longer
+ * {@code commitlog_sync_group_window} or fewer {@code concurrent_writes} limit the rate of commands, even on a large server.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.history;

@@ -44,6 +44,13 @@
  * lose an event, so the manual adds replicas one at a time. No consistency level asks for some numbers of replicas, such as five
  * of six with a second datacenter, and the coordinator may then leave itself out. A range that has moved or has an unverified server is refused
  * in that case, although such a server has nearly always only restarted.
+ *
+ * <h2>While a server starts</h2>
+ *
+ * <p>A starting server could be an empty replacement, so its ranges are read like moved ranges. If a replica in another datacenter is down at the
+ * same time, there may be no consistency level for those reads. Loads of entities, indexes and the change feed then wait until the server accepts
+ * clients, or for five minutes if it dies first ({@code RingSource.START_MAX}). Entities in memory continue, unless a command changes an index. If
+ * a restarted server freezes before it accepts clients, reads of its ranges fail for about 25 seconds.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.ring;

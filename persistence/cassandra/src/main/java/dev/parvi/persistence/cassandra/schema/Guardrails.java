@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /**
  * Finds the guardrails that would refuse statements of the store, by sending the most demanding ones. The settings of the servers would need a
  * further permission, and do not show whether they apply to this role. All methods block.
+ *
+ * <p>A node refuses to start if the guardrails on {@code IN} clauses or on the page size are too strict, because the change feed could never move.
+ * It reports the other guardrails that it finds as a risk.
  */
 final class Guardrails {
     /** The open epochs of the feed, with all slices. */
