@@ -23,7 +23,7 @@ final class ChangeBlocks {
     private static final int BLOCK_BYTES = 4 << 20;
     private static final int AHEAD_BYTES_MAX = 16 << 20;
 
-    /** The start of a record with an event of Parvi. */
+    /** The first byte of every record that holds an event of Parvi, rather than of another persistent actor. */
     private static final ByteString OWN_EVENT = JournalRecord.newBuilder()
             .setEvent(EventRecord.getDefaultInstance())
             .build()
@@ -33,7 +33,10 @@ final class ChangeBlocks {
     private final EventStore store;
     private final Consumer<ExportBlock> out;
 
-    /** Snapshots whose events the feed has not reached, by entity. The store will have replaced them by then. */
+    /**
+     * Snapshots that are newer than the events read from the feed so far, by entity. They are kept here because the store may have replaced them when
+     * the feed reaches their revisions.
+     */
     private final Map<String, ExportedSnapshot> ahead = new HashMap<>();
 
     private long aheadBytes;
@@ -80,7 +83,8 @@ final class ChangeBlocks {
     private Optional<ExportedSnapshot> snapshotOf(StoredEvent first, long last) {
         var entity = first.entity();
         var before = first.revision() - 1;
-        // Other persistent actors delete the events before a snapshot, possibly before the feed has shown them.
+        // Other persistent actors delete the events before a snapshot, possibly before the feed has shown them. The
+        // copy then needs that snapshot, so it is looked up for each run.
         if (!first.record().startsWith(OWN_EVENT)) return load(entity, before, last);
         var held = ahead.get(entity);
         if (held != null) {

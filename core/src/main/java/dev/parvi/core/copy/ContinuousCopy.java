@@ -7,8 +7,9 @@ import java.util.Optional;
 /** A copy that keeps up with a store, step by step. Not thread-safe. */
 public interface ContinuousCopy extends AutoCloseable {
     /**
-     * Copies the next part. Returns a time before which every acknowledged command is in the copy now; pause before the next call then. Returns an
-     * empty result while the histories are copied. After an exception, close this instance and continue with a new one, unless it is {@link Conflict}.
+     * Copies the next part. After a cut, returns a time such that the copy has every command that was acknowledged before it; the caller should then
+     * wait for {@link #pause}. Returns an empty result while the histories are still being copied. After an exception, close this instance. A new
+     * instance can continue, unless the exception is a {@link Conflict}.
      */
     Optional<Instant> advance();
 

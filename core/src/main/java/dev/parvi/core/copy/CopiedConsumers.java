@@ -22,7 +22,8 @@ public final class CopiedConsumers {
     private CopiedConsumers() {}
 
     /**
-     * Lets each consumer run or wait as it would in the source. Other consumers of the target stop. It can be repeated until the store is opened.
+     * Lets each copied consumer run or wait as it would in the source. Consumers that were not copied stop. The call can be repeated until the store
+     * is opened for nodes.
      *
      * @param catalog the catalog of the source
      */
@@ -41,7 +42,8 @@ public final class CopiedConsumers {
                 .map(DeclaredConsumer::getName)
                 .toList();
         for (var type : released) StoreRetries.get(() -> positions.continueAfterImport(type, restored));
-        // The types of the others are not known, so they belong only to a copy of the whole store.
+        // The catalog has no entity types for the consumers that are no longer deployed. They cannot be matched with a
+        // prefix, so only a copy of the whole store stops them.
         if (prefix.isEmpty())
             for (var consumer : others(catalog.getConsumers(), restored))
                 StoreRetries.get(() -> positions.stopIfNotCopied(consumer));
@@ -61,9 +63,10 @@ public final class CopiedConsumers {
         StoreRetries.get(() -> ImportMarks.open(new StoreAdapter(target), pending.getEntityType(), mark.build()));
     }
 
-    /** Returns the consumers that are no longer deployed. No copy has their positions, because their backlogs grow without end. */
+    /** Returns the consumers that are no longer deployed. Their backlogs grow without end, so no copy includes their positions. */
     private static List<String> others(ConsumerCatalog catalog, List<String> restored) {
-        // A node would search for positions, and take these for missing consumers.
+        // If the catalog may lack consumers that only have a position, a node searches the store for positions. It
+        // would mistake the stopped positions for consumers that are missing, so none are written.
         if (!catalog.getHasPositions()) return List.of();
         return Stream.concat(
                         catalog.getFormerList().stream(),

@@ -22,7 +22,7 @@ public final class CopiedLogs {
                 && DataKind.entityOf(id).startsWith(prefix);
     }
 
-    /** Returns what an entity adds to the totals. Users count their own entities and events, not the logs of Parvi. */
+    /** Returns what a log adds to the totals. The totals are shown to users, so they count only entities, and none of Parvi's own logs. */
     static Totals counted(String id, Totals totals) {
         return DataKind.isEntity(id) ? totals : Totals.NONE;
     }
@@ -48,7 +48,7 @@ public final class CopiedLogs {
                 .map(page -> page.orElseThrow().entities());
     }
 
-    /** Returns the types whose imports these logs mark. */
+    /** Returns the entity types that have a log of import marks among these logs. */
     static Stream<String> importedTypes(List<EntityExtent> logs) {
         return logs.stream()
                 .map(EntityExtent::entity)

@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of one copy among the {@link Copies} of its store. While the copy takes cuts, it holds back removals of what they lack. A backup or
- * standby also leaves the time of its last cut, for removals by age. Thread-safe.
+ * The entry of one copy among the {@link Copies} of its store. While the copy takes cuts, the entry keeps nodes from removing data that the copy does
+ * not have yet. A backup or standby also records the time of its last cut, which removals by age respect. Thread-safe.
  */
 public final class CopyClaim implements AutoCloseable {
     private static final Duration REPORTED_EVERY = Duration.ofSeconds(5);
 
-    /** A copy that was killed delays purges this long. */
+    /** How long an entry is valid without a renewal. A copy that was killed therefore delays purges by this time. */
     private static final Duration LEASE = Duration.ofMinutes(2);
 
     private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
@@ -34,10 +34,10 @@ public final class CopyClaim implements AutoCloseable {
     private final CopyHost host;
     private final Consumer<CopyTimes.Builder> identify;
 
-    /** A time before which the copy has all acknowledged commands. Null for an export. */
+    /** The copy has all commands that were acknowledged before this time. Null for an export. */
     private @Nullable Instant reached;
 
-    /** The revision of the log that has added the running copy; 0 before its first cut. */
+    /** The revision of the log of copies at which this claim was entered, which identifies the claim; 0 while there is no claim. */
     private long since;
 
     private boolean hasCut;
@@ -59,7 +59,7 @@ public final class CopyClaim implements AutoCloseable {
 
     /**
      * @param last the last cut of the copy; an empty one if it has none yet
-     * @param identify changes the other entries with each report
+     * @param identify may change the entries of other copies; it is called with each report to the store
      */
     public static CopyClaim of(
             EventStore source, String name, ExportCut last, CopyHost host, Consumer<CopyTimes.Builder> identify) {
@@ -70,21 +70,21 @@ public final class CopyClaim implements AutoCloseable {
     }
 
     /**
-     * A round of a cut.
+     * The state of the claim at the beginning of one attempt to take a cut.
      *
-     * @param since identifies the claim at its beginning; 0 if there is none
-     * @param known a revision of the log that was stored by then
+     * @param since identifies the claim; 0 if there is none
+     * @param known a revision of the log of copies that was stored before the attempt
      */
     record Round(long since, long known) {}
 
-    /** Claims the store, unless that is done. An export goes on without a claim if it may only read. */
+    /** Claims the store, unless it is already claimed. An export may have a read-only login, so it continues without a claim if the write fails. */
     synchronized Round begin() {
         if (since == 0 && reached != null) StoreRetries.get(() -> report(true));
         else if (since == 0) StoreRetries.get(() -> report(true).exceptionally(refused -> null));
         return new Round(since, known);
     }
 
-    /** Returns whether nothing was removed that the round needs. */
+    /** Returns whether the claim has lasted for the whole round. If so, nothing that the round needs was removed. */
     synchronized boolean wasHeld(Round round) {
         var copies = StoreRetries.get(() -> Copies.read(logs));
         known = copies.revision();
@@ -96,7 +96,7 @@ public final class CopyClaim implements AutoCloseable {
         return copies.containsRunning(name) && copies.getRunningOrThrow(name).getSince() == since;
     }
 
-    /** Takes a cut that the copy has stored. */
+    /** Records that the copy has stored this cut, so that removals may proceed up to it. */
     synchronized void onCut(Round round, ExportCut cut) {
         seen = round.known;
         hasCut = true;
@@ -122,7 +122,7 @@ public final class CopyClaim implements AutoCloseable {
             StoreRetries.get(() -> report(since != 0));
     }
 
-    /** The caller waits for the result, so the function may use the fields. */
+    /** The callbacks run on other threads. They may still use the fields, because the caller holds the lock until the result is complete. */
     private CompletableFuture<Void> report(boolean isRunning) {
         reportNanos = host.nanos() + REPORTED_EVERY.toNanos();
         var until = host.millis() + LEASE.toMillis();
@@ -145,7 +145,10 @@ public final class CopyClaim implements AutoCloseable {
                 });
     }
 
-    /** Lets purges go on at once, until the next cut. If the store does not answer, they do after the lease. */
+    /**
+     * Releases the claim, so that purges continue at once; a later cut claims the store again. If the store does not answer, purges continue when the
+     * lease ends.
+     */
     @Override
     public synchronized void close() {
         if (since == 0) return;

@@ -31,7 +31,7 @@ public interface CopyHost extends InstantSource {
         return TimeUnit.MILLISECONDS.toNanos(millis());
     }
 
-    /** Returns the first generation from this one on that no other restore, import or promotion on this machine has. */
+    /** Reserves and returns the lowest generation, not below {@code least}, that no other restore, import or promotion on this machine has taken. */
     default long reserveGeneration(long least) {
         return least;
     }

@@ -34,7 +34,8 @@ public final class Export {
         this.prefix = prefix;
         this.progress = progress;
         var role = RoleChanges.read(store);
-        // A copy stores entities in parallel, so its feed has no cuts.
+        // A standby or an unfinished copy stores its entities in parallel, so its feed is not in the order of the
+        // commands. No place in that feed is a cut.
         if (!role.isPrimary())
             throw new TransferFailure("Only a primary can be exported, but " + RoleChanges.describe(role));
     }

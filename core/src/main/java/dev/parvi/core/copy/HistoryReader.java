@@ -55,8 +55,8 @@ final class HistoryReader {
     }
 
     /**
-     * Called if no events were returned. The last events of the listing may have been discarded, if they were never acknowledged.
-     * Otherwise they were deleted on purpose, and an import may delete them too.
+     * Called if a read has returned no events below the listed head, which has two possible causes. If the last events were never acknowledged, the
+     * store may have discarded them, and the head is lower now. Otherwise they were deleted on purpose, and an import may treat them as deleted too.
      */
     private void confirmHead() {
         head = Math.min(head, StoreRetries.get(() -> store.head(extent.entity())));

@@ -17,9 +17,15 @@ import java.time.Instant;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Stores the content of an export in another store. If the target has no entities with the prefix, it is paused, and its consumers later continue where those of the source
- * were. Appends are fenced, so an existing entity of the target is never overwritten. An interrupted import can be repeated: identical events are
- * skipped, and different ones end it with {@link TransferFailure}.
+ * Stores the content of an export in another store. If the target has no entities with the prefix, the import pauses it, and its consumers later
+ * continue at the positions that they had in the source. Until such an import is complete, no node starts on the target, unless {@code parvi promote
+ * --force} opens it.
+ *
+ * <p>If the target has entities, the import adds only the missing entities and events. Appends are fenced, so nothing is overwritten. The import ends
+ * with {@link TransferFailure} at an entity whose history differs from the export, or cannot be compared because the export no longer has the events.
+ * Identical events are skipped, so an interrupted import can be repeated.
+ *
+ * <p>An export from before a deletion still has the entity. Importing it into an empty store brings the entity back, and it must be deleted again.
  */
 public final class Import {
     private final EventStore target;
@@ -86,7 +92,7 @@ public final class Import {
         }
     }
 
-    /** Returns the role during the import. Unless it only adds to existing entities, nodes cannot start before its end. */
+    /** Returns the role of the target during the import. An empty target is closed to nodes until the import ends; a target with entities stays open. */
     private StoredRole begin(String name, ExportHeader header, String wanted) {
         if (header.getIsBackup())
             throw new TransferFailure(name + " is one file of a backup: give its folder to parvi restore");
@@ -118,8 +124,8 @@ public final class Import {
         var primary = RoleChanges.primary(role.role(), cut)
                 .setGeneration(RoleChanges.nextGeneration(role.role(), cut, host))
                 .setLostSinceMillis(cut.getEarliestMillis());
-        // An import that only adds to existing entities stops the consumers of their types, and the others may
-        // continue.
+        // An import that only adds to existing entities has stopped the consumers of their types. The other consumers
+        // may continue, so the store is not paused.
         var onlyAdds = role.isPrimary() && !role.isPaused();
         RoleChanges.store(target, role, onlyAdds ? primary : RoleChanges.paused(primary));
     }

@@ -26,7 +26,7 @@ public final class ImportGuards {
         this.target = target;
     }
 
-    /** Returns the role of a primary, or of a store with an unfinished import from this source. Throws {@link TransferFailure} for any other. */
+    /** Returns the role of the target if it is a primary, or has an unfinished import from this source. Throws {@link TransferFailure} otherwise. */
     public static StoredRole roleFor(EventStore target, String source) {
         var known = RoleChanges.read(target);
         if (known.isPrimary()
@@ -36,7 +36,7 @@ public final class ImportGuards {
                 + ": use an empty one, or see parvi promote --help");
     }
 
-    /** Returns the role with which no node starts. */
+    /** Returns a role that keeps nodes from starting on the store. */
     public static StoreRole.Builder closed(StoredRole known, String source) {
         return known.role().toBuilder()
                 .setKind(StoreRole.Kind.RESTORING)
@@ -54,7 +54,7 @@ public final class ImportGuards {
         return known.role().getWasPaused() ? RoleChanges.paused(open) : open;
     }
 
-    /** Must precede each append. Types that get no events keep their consumers and indexes. */
+    /** Call it before each append. The first call for a type stops its consumers and invalidates its indexes, so types that get no events keep both. */
     public void beforeAppend(String log) {
         var type = EntityName.parse(log).type();
         if (!DataKind.isEntity(log) || type.isEmpty()) return;
@@ -77,7 +77,10 @@ public final class ImportGuards {
         StoreRetries.get(() -> ImportMarks.open(logs, type, mark));
     }
 
-    /** A time in the future would hide later events from the consumers of a copy. */
+    /**
+     * Returns the time of the last event of the type that a node has stored, or 0. The consumers of a copy skip the events up to that time, so a time
+     * in the future would hide new events. The result is therefore never later than now.
+     */
     long servedUntilMillis(String type) {
         if (!StoredCatalog.typesIn(StoreRetries.catalog(target)).contains(type)) return 0;
         var last = CopiedLogs.pages(target, EntityName.prefixOf(type))

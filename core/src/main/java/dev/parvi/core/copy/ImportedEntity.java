@@ -31,7 +31,7 @@ public final class ImportedEntity {
     private static final int APPEND_EVENTS_MAX = 200;
     private static final long APPEND_BYTES_MAX = 512 << 10;
     private static final int SNAPSHOTS_KEPT = 2;
-    /** The writer of the placeholders that an import has appended for deleted events, where it has not skipped them. */
+    /** The writer of the placeholders for deleted events, which a store appends if it cannot skip revisions ({@link EventStore#skipTo}). */
     private static final String FILLER = "parvi-import";
 
     private final EventStore target;
@@ -56,17 +56,21 @@ public final class ImportedEntity {
 
     /**
      * @param isSame whether the target has no other history than that of the export
-     * @param beforeAppend called before each append, so not if the target has all events
+     * @param beforeAppend called before each append; it is never called if the target already has all events
      */
     ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
-        // Only the last entry about a topic counts, and any store may have its own.
+        // Any store may have its own entries about a topic, and only the last entry counts. So these logs are not
+        // compared.
         this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
         this.beforeAppend = beforeAppend;
         this.target = target;
         this.entity = entity;
     }
 
-    /** Stores events from the change feed. Only a removal may leave a gap before them. Returns what the target has not had. */
+    /**
+     * Stores events from the change feed, and returns the totals that are new to the target. A gap before the events is an error, unless a removal
+     * explains it.
+     */
     Totals storeChanges(ExportedEvents run) {
         readHead(run.toBuilder().setContinues(true).build());
         if (run.getFirst() > head + 1 && DataKind.isEntity(entity)) {
@@ -87,7 +91,10 @@ public final class ImportedEntity {
         return new Totals(before == 0 ? 1 : 0, Math.max(0, reached - known), 0);
     }
 
-    /** Returns the append that does all that {@link #storeChanges} would do at this head of a copy, or null if there is more to do. */
+    /**
+     * If {@link #storeChanges} would only make one append to a copy with this head, returns that append. Returns null if it would do more, such as
+     * save a snapshot.
+     */
     static @Nullable Append plainAppend(ExportedEvents run, long head) {
         var isSmall = run.getEventsCount() <= APPEND_EVENTS_MAX && run.getSerializedSize() <= APPEND_BYTES_MAX;
         if (run.getFirst() != head + 1 || run.getEventsCount() == 0 || run.hasSnapshot() || !isSmall) return null;
@@ -117,7 +124,10 @@ public final class ImportedEntity {
         return StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last));
     }
 
-    /** The start of a history that this block continues was compared with the target's before. */
+    /**
+     * Reads the head of the target, once. If the block continues a history, the earlier blocks were already compared with the target, so no check is
+     * needed.
+     */
     private void readHead(ExportedEvents first) {
         if (head >= 0) return;
         head = StoreRetries.get(() -> target.head(entity));
@@ -132,8 +142,8 @@ public final class ImportedEntity {
         for (var event : block.getEventsList()) add(event);
         flush();
         if (block.getEnds() && !isSame) requireSame(reached);
-        // If the target has later events, it needs no snapshot of the export, and may have deleted the events that the
-        // snapshot contains.
+        // If the target has later events than the export, it does not need the export's snapshot. It may even have
+        // deleted the events whose data the snapshot contains.
         if (block.hasSnapshot() && head == reached) save(block.getSnapshot());
     }
 
@@ -178,7 +188,7 @@ public final class ImportedEntity {
         head = append.lastRevision();
     }
 
-    /** Revisions are never reused, so the target skips those of deleted events. */
+    /** The export lacks the events up to this revision, because they were deleted. Revisions are never reused, so the target skips these revisions. */
     private void addDeleted(long revision) {
         writer = FILLER;
         record = ByteString.EMPTY;
@@ -198,8 +208,8 @@ public final class ImportedEntity {
     }
 
     /**
-     * Histories that agree at one revision also agree before it, because every writer has seen all earlier events. Events that the target
-     * has deleted cannot be compared, and need no protection.
+     * Throws {@link TransferFailure} unless the target has the same event as the export at this revision. Every writer has seen all earlier events,
+     * so histories that agree at one revision also agree before it. If the target has deleted the event, there is nothing to compare or to protect.
      */
     private void requireSame(long revision) {
         var there = StoreRetries.event(target, entity, revision);

@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The generations that were taken on this machine, as empty files. An export and a read-only backup cannot record them. Generations follow the clock, so
- * a file matters only for minutes, and the folder for temporary files keeps it long enough.
+ * Records the generations that were taken on this machine, as empty files. Two restores must not take the same generation, but an export or a
+ * read-only backup cannot record which are taken. Generations count minutes of the clock, so a file matters only for minutes, and the folder for
+ * temporary files keeps it long enough.
  */
 final class MachineGenerations {
     private MachineGenerations() {}
@@ -21,7 +22,7 @@ final class MachineGenerations {
             while (!create(folder.resolve(Long.toString(generation)))) generation++;
             return generation;
         } catch (IOException readOnly) {
-            // The clock still separates restores in different minutes.
+            // Without the files, restores in different minutes still get different generations from the clock.
             return generation;
         }
     }

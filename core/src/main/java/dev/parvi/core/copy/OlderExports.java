@@ -24,20 +24,23 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Completes exports and cuts that lack a field, so that the rest of this package reads only one form. Such files can be imported on any day, so
- * these methods stay.
+ * Completes exports and cuts that lack a field, so that the rest of this package reads only one form. Users may import an old file at any time, so
+ * these methods cannot be removed.
  */
 final class OlderExports {
     private static final int PAGE = 500;
 
     private OlderExports() {}
 
-    /** Returns false for an export without an id. It has only histories, each from another moment. */
+    /** Returns whether the export has a cut. An export without an id has none: it has only histories, each from a different moment. */
     static boolean hasCut(ExportHeader header) {
         return !header.getId().isEmpty();
     }
 
-    /** Returns a function for the blocks after this header, in their order. In an export without a cut, it marks those that continue a history. */
+    /**
+     * Returns a function that must be applied, in order, to the blocks after this header. In an export without a cut, blocks do not say whether they
+     * continue a history, so the function sets that flag.
+     */
     static UnaryOperator<ExportBlock> completion(ExportHeader header) {
         if (hasCut(header)) return UnaryOperator.identity();
         var begun = new HashSet<String>();
@@ -52,7 +55,8 @@ final class OlderExports {
     }
 
     /**
-     * For a cut without its pending imports, infers them from the complete copy, which has marked each type that has got events.
+     * If a cut does not list its pending imports, infers them from the target. The copy must be complete, because it marks each type that has got
+     * events.
      *
      * @param catalog the catalog of the source
      */
@@ -61,7 +65,8 @@ final class OlderExports {
         var pending = CopiedLogs.pages(target, DataKind.IMPORTS.prefix())
                 .flatMap(CopiedLogs::importedTypes)
                 .filter(type -> EntityName.prefixOf(type).startsWith(prefix))
-                // Without progress, a served type may have had consumers of which nothing is known.
+                // If the cut has no progress, a type in the catalog may have had consumers at unknown positions. It is
+                // left out, so that its consumers stay stopped.
                 .filter(type ->
                         cut.getHasProgress() || !StoredCatalog.typesIn(catalog).contains(type))
                 .flatMap(type -> pendingOf(target, cut, catalog, type).stream())
@@ -71,7 +76,10 @@ final class OlderExports {
                 .build();
     }
 
-    /** The first worker after an import gives each consumer a stopped position. So a journal without any position still waits for that worker. */
+    /**
+     * Infers whether the source had a pending import of this type. The first worker after an import gives each consumer a stopped position. So if the
+     * type has events from a Pekko journal, but no positions, that worker has not run yet.
+     */
     private static Optional<PendingImport> pendingOf(
             EventStore target, ExportCut cut, ExportHeader catalog, String type) {
         var consumers = catalog.getConsumers().getConsumersList().stream()
@@ -82,13 +90,15 @@ final class OlderExports {
                 .map(ConsumerPosition::getStopped)
                 .toList();
         if (!stops.isEmpty() && !stops.contains(Positions.IMPORTED)) return Optional.empty();
-        // Many types have no consumer, and a search of all their entities would delay each restore.
+        // Many types have no consumer, and a search of all their entities would delay each restore. For such a type,
+        // only one page is searched.
         var hasJournal = hasJournal(target, type, consumers.isEmpty() ? 1 : Long.MAX_VALUE);
         if (stops.isEmpty() && !hasJournal) return Optional.empty();
         return Optional.of(PendingImport.newBuilder()
                 .setEntityType(type)
                 .setStopsAll(!stops.contains(""))
-                // The import of an export stops consumers too, but begins a generation and has no end.
+                // The import of an export also stops consumers, but only the import of a journal has an end. The
+                // generation distinguishes them, because only the import of an export begins one.
                 .setHasEnd(hasJournal && (stops.isEmpty() || cut.getGeneration() == 0))
                 .build());
     }
@@ -110,7 +120,10 @@ final class OlderExports {
                 .anyMatch(event -> FeedAfterImport.isJournal(event.writer()));
     }
 
-    /** For the mark of a finished import without the time that a cut needs, derives that time from the events after the end of the import. */
+    /**
+     * A cut needs {@code served_until_millis} of a finished import. If the mark lacks that time, derives it from the events that follow the end of
+     * the import.
+     */
     static ImportMark completed(EventStore store, String type, ImportMark mark) {
         if (mark.getEnd().isEmpty() || mark.hasServedUntilMillis()) return mark;
         var millis = new ImportGuards(store).servedUntilMillis(type);
@@ -119,7 +132,8 @@ final class OlderExports {
             for (var worker : Workers.quarters())
                 millis = Math.min(millis, firstMillis(new StoreAdapter(store), worker, type, mark.getEnd()) - 1);
         } catch (DeliveryStore.CursorLost lost) {
-            // The source itself can no longer continue there. Its consumers then get only later events too.
+            // The source's own feed no longer has the end of the import, so its consumers get only later events. The
+            // same then holds in the copy.
             return mark.toBuilder().clearEnd().build();
         }
         return mark.toBuilder().setServedUntilMillis(millis).build();

@@ -47,12 +47,18 @@ final class ProgressReader {
 
     private static final int BLOCK_BYTES = 4 << 20;
 
-    /** The backlog of a worker that is far behind is read during several cuts, which have its previous position. */
+    /**
+     * How long a cut first spends on the backlog of one worker. A longer backlog is read during several cuts, which keep the worker's previous
+     * position.
+     */
     private static final long SCAN_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final int SCAN_FACTOR_MAX = 8;
 
-    /** Sent timers leave the copy only when all are read again. This happens after as many changes as there were timers, and at least these. */
+    /**
+     * A timer that was sent is removed from the copy only when all timers of its worker are read again. That happens after this number of changes,
+     * plus one change for each timer at the last complete read.
+     */
     private static final int CHANGES_MIN = 10_000;
 
     private final EventStore store;
@@ -65,7 +71,7 @@ final class ProgressReader {
     /** The logs in which the last {@link #readPositions} has found no position. */
     private final Queue<PositionLog> unstarted = new ConcurrentLinkedQueue<>();
 
-    /** By type, as read before the positions. */
+    /** The state of the import of each entity type, as it was read before the positions. */
     private final Map<String, ImportMarks.State> imports = new TreeMap<>();
 
     /** The marks of these imports, completed for the copy. */
@@ -73,7 +79,10 @@ final class ProgressReader {
 
     private PendingImports writtenImports = PendingImports.getDefaultInstance();
 
-    /** Each worker takes several reads, so the threads read many at once. The blocks of different workers may have any order. */
+    /**
+     * Each worker takes several reads of the store, so {@code threads} reads many workers at once. The blocks of different workers may come in any
+     * order.
+     */
     ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host, WorkerPool threads) {
         this.threads = threads;
         this.host = host;
@@ -83,8 +92,8 @@ final class ProgressReader {
     }
 
     /**
-     * Reads the imports of these types, and returns whether any has changed. Call it before {@link #readPositions}: a worker stops the positions first,
-     * and then closes the import.
+     * Reads the imports of these types, and returns whether any has changed. Call it before {@link #readPositions}. A worker first stops the
+     * positions, and then closes the import. So if an import is found closed, the positions that are read afterwards are already stopped.
      */
     boolean readImports(List<String> types) {
         var hasChanged = false;
@@ -114,7 +123,7 @@ final class ProgressReader {
                     .setHasEnd(!mark.getEnd().isEmpty())
                     .setServedUntilMillis(mark.getServedUntilMillis());
         });
-        // A backup stores a cut at once only if a block precedes it.
+        // A backup stores a cut at once only if a block precedes it. So each new pending import gets an empty block.
         for (var pending : all.getPendingList())
             if (!writtenImports.getPendingList().contains(pending))
                 out.accept(ExportBlock.newBuilder()
@@ -158,7 +167,10 @@ final class ProgressReader {
         sources.values().forEach(source -> source.isRequired = true);
     }
 
-    /** Writes the positions with the events after their cursors. Call it after the feed is read to the cut, so that it finds all of them. */
+    /**
+     * Writes each position with its backlog, the events after its cursor. Call it after the feed is read to the cut, so that the backlog has all
+     * events up to the cut.
+     */
     void writeBacklogs() {
         threads.forEach(sources.values(), source -> {
             if (source.scan != null && source.scan.writeIfComplete()) source.scan = null;
@@ -197,14 +209,18 @@ final class ProgressReader {
             var position = Objects.requireNonNull(imports.get(type)).isOpen() ? Optional.of(stopped(stored)) : stored;
             if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
             isDivided = Positions.isDivided(position);
-            // A quarter removes its timers after its division, which may have happened while they were read.
+            // A quarter removes its timers after it is divided into parts. If that happened while the timers were read,
+            // some may be missing, so the division is checked again.
             if (!isDivided && writeTimers() && !Workers.isPart(worker))
                 isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
             known = log.positionRevision();
             scan = new Scan(isDivided ? Positions.DIVIDED : position.get());
         }
 
-        /** Returns the position as the first worker after an import will change it. Its backlog would have all imported entities. */
+        /**
+         * Returns the position stopped, as the first worker after an import will store it. If it were not stopped, its backlog would list all
+         * imported entities.
+         */
         private static ConsumerPosition stopped(Optional<ConsumerPosition> stored) {
             var position = stored.orElse(ConsumerPosition.getDefaultInstance());
             return position.getStopped().isEmpty()
@@ -308,7 +324,7 @@ final class ProgressReader {
                 isAtStart = cursor.isEmpty();
             }
 
-            /** Continues for a time, and writes the position if it reaches the end of the feed. Returns whether it has. */
+            /** Scans for a limited time. If the scan reaches the end of the feed, writes the position and returns true. */
             boolean writeIfComplete() {
                 var endNanos = host.nanos() + SCAN_NANOS * Math.min(++cuts, SCAN_FACTOR_MAX);
                 while (!isAtStart && position.getStopped().isEmpty() && readPage())

@@ -57,7 +57,8 @@ final class ProgressWriter {
         for (var timers : StoreRetries.all(
                 block.getReplacedList(), entity -> target.timers().of(log.name(), entity)))
             for (var timer : timers) if (!wanted.remove(timer)) changes.add(cancellation(timer));
-        // Cassandra orders the changes of one revision by their appends.
+        // Cassandra orders changes with the same revision by their appends. So the cancellations get an append of their
+        // own, before the new timers.
         change(log, changes);
         change(log, wanted.stream().map(Change::set).toList());
         for (var part : StoreRetries.inParts(all))
@@ -84,7 +85,7 @@ final class ProgressWriter {
 
     /** Keeps the position until {@link #flush}. */
     void add(ExportedProgress block) {
-        // A block without a consumer only precedes a cut with a new pending import.
+        // A block without a consumer has no content. It only makes a backup store a cut with a new pending import.
         if (block.getConsumer().isEmpty()) return;
         var log = new PositionLog(logs, block.getConsumer(), block.getWorker());
         if (block.hasPosition()) pending.put(log.name(), new Pending(log, block, new LinkedHashMap<>()));
@@ -92,7 +93,7 @@ final class ProgressWriter {
         for (var range : block.getBacklogList()) worker.backlog.put(range.getEntity(), range.getFirst());
     }
 
-    /** Adds events that follow the positions so far. */
+    /** Adds these events to the backlogs of the pending positions, which were read before the events and so have not handled them. */
     void onChanged(ExportedEvents run) {
         if (pending.isEmpty() || !DataKind.isEntity(run.getEntity())) return;
         var type = EntityName.parse(run.getEntity()).type();
@@ -107,7 +108,7 @@ final class ProgressWriter {
         return !pending.isEmpty();
     }
 
-    /** Stores the positions. All events so far must be stored. Those that are not in the target's feed yet are delivered again. */
+    /** Stores the positions. Call it when all events so far are stored. Events that are not in the target's feed yet will be delivered again. */
     void flush() {
         if (pending.isEmpty()) return;
         var end = NamedCursor.placeOf(StoreRetries.get(target::recentCursor));
@@ -133,7 +134,10 @@ final class ProgressWriter {
         pending.clear();
     }
 
-    /** The source's feed was read beyond the cut. Such events are not in the target, and later ones will be in its feed. */
+    /**
+     * Limits the backlog to the events that the target has. A backlog may name events after the cut, because the source's feed was read beyond it. If
+     * such events are copied later, the consumer finds them in the target's feed.
+     */
     private List<RevisionRange> rangesOf(Map<String, Long> backlog) {
         var ranges = new ArrayList<RevisionRange>();
         for (var part : StoreRetries.inParts(List.copyOf(backlog.entrySet()))) {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call one of the other methods. All can be repeated. */
 public final class Promotion {
-    /** The round after the seal takes about as long as the one before it, and clients wait for it. */
+    /**
+     * The longest round of copying after which the primary is still sealed. Clients wait for the round after the seal, which takes about as long as
+     * the round before it.
+     */
     private static final Duration ROUND_MAX = Duration.ofMinutes(1);
 
     private static final int ROUNDS_MAX = 4;
@@ -29,8 +32,8 @@ public final class Promotion {
     }
 
     /**
-     * Stops the process that follows into a standby, and opens a sealed store. Throws {@link TransferFailure}, and changes nothing, if the store cannot
-     * be promoted.
+     * Prepares the promotion: stops the process that copies into a standby, or removes the seal of a sealed store. Throws {@link TransferFailure},
+     * and changes nothing, if the store cannot be promoted.
      *
      * @param source the primary for a planned switchover; null for a forced promotion
      */
@@ -42,7 +45,8 @@ public final class Promotion {
                 throw new TransferFailure("The store has no complete state, because " + RoleChanges.describe(known)
                         + ": repeat parvi restore");
             if (!known.isStandby()) {
-                // Nodes that start as soon as the seal is gone must not continue the generation of its successor.
+                // The successor has continued the generation of this store, and nodes may start as soon as the seal is
+                // gone. So a new generation must begin first.
                 if (!Seal.successorOf(store).isEmpty()) force();
                 Seal.remove(store, clock);
                 return;
@@ -76,7 +80,7 @@ public final class Promotion {
     }
 
     /**
-     * Seals the primary of this standby. Throws {@link TransferFailure} if it is another store, or another standby has sealed it.
+     * Seals the primary of this standby. Throws {@link TransferFailure} if {@code source} is not that primary, or another standby has sealed it.
      *
      * @param url the location of the standby, for messages of the old nodes
      */
@@ -92,7 +96,10 @@ public final class Promotion {
                     + ". If that one is lost too, use --force --from \"\"");
     }
 
-    /** After a failure, the primary still serves, so the store is a standby again. */
+    /**
+     * Copies until a round is short enough for the seal. If that fails, the primary is not sealed and still serves, so this store becomes a standby
+     * again.
+     */
     private void catchUp(Standby standby) {
         try {
             while (standby.isListing()) standby.advance();
@@ -114,8 +121,8 @@ public final class Promotion {
     }
 
     /**
-     * Starts a new generation from what the store has: the last cut of a standby, or all of any other store. Pauses the store. Returns the time since
-     * which commands may be lost, if it is known.
+     * Starts a new generation, and pauses the store. A standby continues from its last cut, and any other store from all that it has. For a standby,
+     * returns the time since which commands may be lost.
      */
     public Optional<Instant> force() {
         var known = RoleChanges.read(store);
@@ -127,7 +134,8 @@ public final class Promotion {
         var primary = RoleChanges.primary(known.role(), cut)
                 .setGeneration(RoleChanges.nextGeneration(known.role(), cut, clock))
                 .setLostSinceMillis(cut.getEarliestMillis());
-        // The store may be a copy that the database's own tools have made, and must not be taken for its original.
+        // The store may be a copy that the database's own tools have made, and then has the id of its original. It gets
+        // a new id, so that the two are not confused.
         if (!known.isStandby() && !primary.getId().isEmpty()) primary.setId(RoleChanges.idAfter(primary.getId()));
         finish(known, RoleChanges.paused(primary));
         return known.isStandby() ? Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())) : Optional.empty();
@@ -142,7 +150,10 @@ public final class Promotion {
         } while (!cursor.isEmpty());
     }
 
-    /** Nodes build the indexes again, because a copy has none, and those of a restored database may be newer than its events. */
+    /**
+     * Invalidates the indexes, so that nodes build them again. A copy has no indexes, and the indexes of a restored database may be newer than its
+     * events.
+     */
     private void finish(StoredRole known, StoreRole.Builder primary) {
         StoredIndexes.invalidate(store);
         if (known.isStandby()) CopiedConsumers.release(store, known.role().getCut(), StoreRetries.catalog(store), "");

@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Removes from a standby what purges and retention have removed from its primary. The change feed does not show this, so the listing of the primary is read again and
- * again, a page with each cut. Not thread-safe.
+ * Removes from a standby what purges and retention have removed from its primary. The change feed does not show removals, so this class lists the
+ * primary again and again, one page with each cut. Deleted data therefore stays in the standby until the listing reaches it, at roughly 500 entities
+ * a second. Not thread-safe.
  */
 final class PurgeCopy {
     private static final int PAGE = 500;
@@ -31,7 +32,10 @@ final class PurgeCopy {
         this.target = target;
     }
 
-    /** Returns the next logs with removed events. Call it before a cut, which then has the outcomes that their purges have kept. */
+    /**
+     * Returns the logs with removed events on the next page. A purge stores the outcomes that it keeps before it removes events. So call this before
+     * a cut, which then contains these outcomes.
+     */
     List<EntityExtent> next() {
         if (cursor.isEmpty()) {
             if (host.nanos() - nextPassNanos < 0) return List.of();
@@ -45,11 +49,15 @@ final class PurgeCopy {
                 .toList();
     }
 
-    /** Other persistent actors delete events after a snapshot, which the standby does not have. Their events remain. */
+    /**
+     * Repeats the removals in the standby. Other persistent actors delete events after a snapshot, which the standby may lack. So their events are
+     * not removed.
+     */
     void repeat(List<EntityExtent> purged) {
         for (var extent : purged) {
             var id = extent.entity();
-            // An earlier process may have ended within a removal, which the target already shows.
+            // A missing event usually means that the removal was already repeated. But an earlier process may have
+            // ended in the middle of a removal, so the first pass repeats all of them.
             if (passes > 1 && StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
             var isPurged = !DataKind.isEntity(id)
                     || StoreRetries.event(target, id, extent.deleted() + 1)

@@ -22,7 +22,10 @@ public final class RoleChanges {
                 .orElseThrow(() -> new TransferFailure("Another process has promoted or restored the store meanwhile"));
     }
 
-    /** Returns the role of a primary that is to be copied for a long time. Gives the store an id if it has none. */
+    /**
+     * Returns the role of a primary that is the source of a backup or standby. Such a copy refers to its source by id, so the store gets an id if it
+     * has none.
+     */
     public static StoreRole ofSource(EventStore store) {
         while (true) {
             var known = read(store);
@@ -45,13 +48,13 @@ public final class RoleChanges {
         return id.substring(0, id.indexOf('/') + 1);
     }
 
-    /** Reserves the generation that follows that of a store and of the source that was copied to it. */
+    /** Reserves a generation that is greater than both the generation of the target's role and the generation of the cut. */
     public static long nextGeneration(StoreRole role, ExportCut cut, CopyHost host) {
         return host.reserveGeneration(
                 Generations.next(Math.max(role.getGeneration(), cut.getGeneration()), host.instant()));
     }
 
-    /** Returns the role after a copy, without its bookkeeping. */
+    /** Returns the role of a primary for a store whose copy is complete. The fields that tracked the progress of the copy are dropped. */
     public static StoreRole.Builder primary(StoreRole role, ExportCut cut) {
         return StoreRole.newBuilder()
                 .setId(role.getId())
@@ -59,7 +62,10 @@ public final class RoleChanges {
                 .setCut(cut.toBuilder().clearCatalog());
     }
 
-    /** Pauses a primary. A node of release 7 shows the source when it refuses the store. */
+    /**
+     * Pauses a primary. A node of release 7 refuses a paused store, and prints the source in its message. So the source is set to a text that
+     * explains the pause.
+     */
     public static StoreRole.Builder paused(StoreRole.Builder primary) {
         return primary.setKind(StoreRole.Kind.PAUSED).setSource("another store, and waits for parvi store resume");
     }

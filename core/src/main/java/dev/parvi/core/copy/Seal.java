@@ -5,7 +5,12 @@ import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.persistence.EventStore;
 import java.util.function.Predicate;
 
-/** Closes a store for all nodes, including frozen ones, through its {@link Roster}. */
+/**
+ * Closes a store for all nodes, including frozen nodes, by removing them from its {@link Roster}.
+ *
+ * <p>A seal is a write, so a frozen node that holds the lock of a SQLite file delays it until that node is killed. Nodes that cannot reach the sealed
+ * store do not see the seal. They keep answering queries from memory until they reach the store.
+ */
 public final class Seal {
     /** The successor of a store that an operator has sealed. */
     public static final String UNNAMED = "another store";

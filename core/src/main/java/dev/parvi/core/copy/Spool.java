@@ -24,8 +24,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the blocks of a standby's next cut in the standby itself. They are applied only when they are complete, so a standby that is interrupted can
- * reach the cut without its primary. Not thread-safe.
+ * Keeps the blocks of a standby's next cut in a log of the standby itself. The blocks are applied only when all of them are stored. If applying them
+ * is interrupted, the standby can therefore still reach the cut without its primary. Not thread-safe.
  */
 final class Spool {
     private static final String LOG = DataKind.SPOOL.prefix();
@@ -38,7 +38,7 @@ final class Spool {
     private long head;
     private ExportFile.@Nullable Writer file;
 
-    /** Begins a cut after whatever an interrupted one has left. */
+    /** Begins the blocks of a new cut. An interrupted cut may have left blocks in the log, so the new blocks follow them. */
     Spool(EventStore store) {
         this.store = store;
         this.head = StoreRetries.get(() -> store.recover(LOG));
@@ -51,7 +51,7 @@ final class Spool {
         if (part.size() >= PART_BYTES) flush();
     }
 
-    /** Stores the rest, and enters the place of the blocks in the role. */
+    /** Stores the remaining bytes, and records in the role which revisions of the log hold the blocks. */
     StoreRole.Builder finish(StoreRole.Builder role) {
         flush();
         return role.setSpooledFirst(first).setSpooledLast(head);
@@ -92,7 +92,7 @@ final class Spool {
             }
         });
         try {
-            // Closing the stream would read all its parts.
+            // The reader is not closed, because closing a SequenceInputStream would read all its remaining parts.
             var in = ExportFile.Reader.begin("The last cut in the standby", stream);
             for (var block = in.next(); block.isPresent(); block = in.next()) onBlock.accept(block.get());
             return true;
@@ -110,7 +110,7 @@ final class Spool {
                 .newInput();
     }
 
-    /** Records that the blocks are applied. */
+    /** Deletes the blocks from the log, which records that they are applied. */
     static void remove(EventStore store, StoreRole role) {
         StoreRetries.get(() -> store.deleteTo(LOG, role.getSpooledLast()));
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Standby implements ContinuousCopy {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** How long a repeated listing goes on before each cut. */
+    /** If the store is listed again, how long the listing continues before each cut. */
     private static final long LISTING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final CopyHost clock;
@@ -29,7 +29,7 @@ public final class Standby implements ContinuousCopy {
     private final CopyClaim claim;
     private StoredRole role;
 
-    /** Null while the histories are copied, which need no cut. */
+    /** Null during the first copy of the histories. The standby has no cut to preserve then, so blocks are stored directly. */
     private @Nullable Spool spool;
 
     private CompletableFuture<Void> feedAdvanced = CompletableFuture.completedFuture(null);
@@ -56,7 +56,10 @@ public final class Standby implements ContinuousCopy {
         if (lacksName || reader.mayLackEvents()) reader.listAgain();
     }
 
-    /** If the stored cursor has no name, nothing shows whether a failover has made it skip events. */
+    /**
+     * Returns whether the stored cursor lacks the name that the source's cursors have ({@link NamedCursor}). Without a name, nothing shows whether a
+     * failover has made the cursor skip events.
+     */
     private static boolean lacksName(EventStore source, String cursor) {
         return !source.unchecked(cursor).equals(cursor)
                 && !NamedCursor.hasName(cursor)
@@ -126,7 +129,8 @@ public final class Standby implements ContinuousCopy {
         var purged = purges.next();
         var cut = copyCut(false);
         purges.repeat(purged);
-        // Cassandra's feed moves only while it is read, and positions refer to it.
+        // Cassandra's feed advances only while it is read. The copied positions refer to the target's feed, so that
+        // feed is kept moving.
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
         claim.renew();
         return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));

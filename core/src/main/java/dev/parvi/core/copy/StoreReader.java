@@ -30,7 +30,10 @@ public final class StoreReader implements AutoCloseable {
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
 
-    /** The histories that are read at once from Cassandra, each with a snapshot and a page in memory. The other stores have only a few connections. */
+    /**
+     * The number of histories that are read at once from Cassandra, each with a snapshot and a page in memory. The other stores have only a few
+     * connections, so they get the smaller default pool.
+     */
     private static final int RING_READERS = 32;
 
     private final EventStore store;
@@ -74,7 +77,7 @@ public final class StoreReader implements AutoCloseable {
         this.changes = new ChangeBlocks(store, this.out);
     }
 
-    /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
+    /** Returns the checkpoint of a new copy. The feed's cursor is taken before the listing begins, so every event is in the listing or in the feed. */
     public static ExportCheckpoint start(EventStore store, String prefix) {
         var cursor = StoreRetries.get(store::recentCursor);
         return ExportCheckpoint.newBuilder()
@@ -97,12 +100,15 @@ public final class StoreReader implements AutoCloseable {
         return checkpoint.getListingsLeft() > 0;
     }
 
-    /** Returns whether the checkpoint has passed a part of a delayed feed without its complete cursor. The copy may then lack events until it lists again. */
+    /**
+     * Returns whether the copy may lack events until it lists the store again. That is so if the store's feed is delayed, as on Cassandra, and the
+     * checkpoint's complete cursor has not advanced with its feed cursor.
+     */
     public boolean mayLackEvents() {
         return !store.isFeedPrompt() && !checkpoint.getCompleteCursor().equals(checkpoint.getFeedCursor());
     }
 
-    /** Lists the whole store again. The later blocks then need no earlier one. */
+    /** Begins to list the whole store again. The blocks from here on are a complete copy, which needs no earlier block. */
     public void listAgain() {
         checkpoint = checkpoint.toBuilder()
                 .setListingsLeft(1)
@@ -152,8 +158,9 @@ public final class StoreReader implements AutoCloseable {
     /**
      * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
      *
-     * <p>A removal may take events that a position of this round still counts as unhandled. The claim prevents that. If it was lost, the round is
-     * repeated with later positions. So is a slow one while the rounds get shorter, so that the positions are close to the cut.
+     * <p>Each attempt is a <i>round</i>, which reads the positions and then the feed. A removal could meanwhile delete events that these positions
+     * still count as unhandled. The claim prevents that, so if the claim was lost, the round is repeated with later positions. A slow round is also
+     * repeated as long as the rounds get much shorter, so that the positions are close to the cut.
      *
      * <p>A round is also repeated if an import or a consumer has begun during it. The copy would otherwise deliver the imported events, or begin the
      * consumer at another event.
@@ -183,7 +190,8 @@ public final class StoreReader implements AutoCloseable {
                         round.since() == 0
                                 ? "The copy is too slow for a store that it may only read: allow it to write, so that it can hold back removals"
                                 : "The copy has stood still for minutes, and removals have gone on without it: copy to a faster destination");
-            // A release may have started during the round, and stored events of its schemas.
+            // A new release may have started during the round, and stored events with new schemas. So the catalog is
+            // read again.
             catalog = StoreRetries.catalog(store);
             if (progress.readImports(types(catalog))
                     || !catalog.getConsumers().equals(current.getConsumers())
@@ -231,7 +239,10 @@ public final class StoreReader implements AutoCloseable {
         } while (!page.isLast());
     }
 
-    /** A cursor may stay valid in a store that was restored to an earlier state, and would then skip its new events. */
+    /**
+     * After the store is restored to an earlier state, a cursor may stay valid, and would then skip new events. So this checks that the store still
+     * has the last event that was read, the <i>witness</i>.
+     */
     private void requireWitness(ExportCheckpoint at) {
         if (!at.hasWitness()) return;
         var witness = at.getWitness();

@@ -82,7 +82,7 @@ public final class StoreRetries {
         return found.stream().findFirst();
     }
 
-    /** Returns one event of each entity that still has it. */
+    /** Returns the event at the given revision of each entity. Entities that no longer have that event are left out. */
     static List<StoredEvent> events(
             EventStore store, List<EntityExtent> entities, ToLongFunction<EntityExtent> revisionOf) {
         var events = new ArrayList<StoredEvent>();

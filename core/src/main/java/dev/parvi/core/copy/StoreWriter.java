@@ -49,14 +49,14 @@ public final class StoreWriter implements AutoCloseable {
     private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
     private final ImportGuards guards;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    /** The consumers whose steps the blocks have had. */
+    /** The consumers whose logs of steps have appeared in the blocks so far. */
     private final Set<String> writers = new HashSet<>();
 
     private @Nullable ExportHeader catalog;
 
     /**
-     * Whether the target's feed may still lack old histories. Positions must pass these exactly: a consumer may have skipped their events, and no
-     * stored outcome would then prevent the effects.
+     * Whether copied histories may still be missing from the target's feed. Positions must then wait for the feed, or consumers would get these
+     * events again. That is not harmless: a consumer may have skipped an event, and no stored outcome would then prevent its effects.
      */
     private boolean mayFeedLackHistories = true;
 
@@ -92,7 +92,7 @@ public final class StoreWriter implements AutoCloseable {
         skip(block);
     }
 
-    /** Takes what is kept in memory from a block that an earlier attempt has stored. */
+    /** For a block that an earlier attempt has already stored, updates only the state that this writer keeps in memory. */
     public void skip(ExportBlock block) {
         block.getChanges().getRunsList().forEach(progress::onChanged);
         block.getChanges().getRunsList().forEach(this::noteWriter);
@@ -124,7 +124,7 @@ public final class StoreWriter implements AutoCloseable {
     private void submit(Work work) {
         var block = work.block;
         throwFailure();
-        // An export without a cut has all of Parvi's own logs.
+        // An export without a cut contains all of Parvi's own logs, including logs that do not belong in a copy.
         if (!CopiedLogs.isCopied(block.getEntity(), prefix)) return;
         if (block.getEventsCount() > 0
                 && FeedAfterImport.isJournal(block.getEvents(0).getWriter())) mayFeedLackHistories = true;
@@ -134,7 +134,7 @@ public final class StoreWriter implements AutoCloseable {
         lane.thread.execute(() -> storeNext(lane.waiting));
     }
 
-    /** Stores the next history, or the changes that wait together. */
+    /** Stores the next block of a history, or else several waiting runs of changes at once. */
     private void storeNext(Queue<Work> waiting) {
         var taken = new ArrayList<Work>();
         for (var next = waiting.peek(); next != null && taken.size() < CHANGES_AT_ONCE; next = waiting.peek()) {
@@ -162,7 +162,7 @@ public final class StoreWriter implements AutoCloseable {
         tally.sum(CopiedLogs.counted(id, stored));
     }
 
-    /** Most runs only follow the head. Their appends are under way together, and the others are stored afterwards, one at a time. */
+    /** Most runs need only one append at the head, and these appends are sent together. The remaining runs are stored afterwards, one at a time. */
     private void storeChanges(List<ExportedEvents> runs) {
         var appends =
                 isCopy && runs.size() > 1 ? startPlainAppends(runs) : Map.<Integer, CompletableFuture<Boolean>>of();
@@ -176,7 +176,7 @@ public final class StoreWriter implements AutoCloseable {
         }
     }
 
-    /** Returns whether the run is stored, by its place in the list. */
+    /** Starts the appends of the runs that need nothing else. Returns, by the index of each such run, whether its append has succeeded. */
     private Map<Integer, CompletableFuture<Boolean>> startPlainAppends(List<ExportedEvents> runs) {
         var heads = new HashMap<String, CompletableFuture<Long>>();
         for (var run : runs)
@@ -215,7 +215,8 @@ public final class StoreWriter implements AutoCloseable {
         if (catalog != null && isCopy && prefix.isEmpty()) StoredCatalog.replace(target, catalog);
         else if (catalog != null) StoredCatalog.add(target, catalog);
         catalog = null;
-        // Only feedEnd passes the events that the crash of an earlier attempt repeats.
+        // After the crash of an earlier attempt, the feed may repeat events. Only feedEnd passes these events, so it is
+        // called before awaitFeed.
         if ((isExact || mayFeedLackHistories) && progress.hasPending()) {
             StoreRetries.get(() -> target.feedEnd().thenCompose(end -> target.awaitFeed()));
             mayFeedLackHistories = false;

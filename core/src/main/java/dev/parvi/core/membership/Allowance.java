@@ -1,8 +1,8 @@
 package dev.parvi.core.membership;
 
 /**
- * How long something may fail. The time of failures adds up, and good times restore a quarter of their length. One short failure therefore uses up
- * nothing for long, but something that fails for more than a fifth of the time uses up all.
+ * A budget for the time in which something may fail. Each failure uses up its duration, and each healthy period restores a quarter of its duration. A
+ * single short failure is therefore soon forgotten, but something that fails for more than a fifth of the time uses up the whole budget.
  */
 final class Allowance {
     private static final int GOOD_PER_RESTORED = 4;

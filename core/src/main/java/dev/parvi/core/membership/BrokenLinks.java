@@ -14,17 +14,18 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the nodes that must go so that no broken link is left. A link has the worse of the values that its ends report. Of the nodes with a broken
- * link, the first to go is one that is stuck, then the one with the most trouble on all its links, and then the youngest. A node that loses
- * packets thus goes although only one of its links is broken at the moment.
+ * Chooses the nodes to evict so that no broken link is left. Both ends of a link report its <i>trouble</i>, from 0 to {@link Observations#BROKEN},
+ * and the higher value counts. Among the nodes with a broken link, a stuck node is evicted first, then the node with the most trouble on all its
+ * links together, and then the youngest. A node that loses packets has some trouble on every link, so it is evicted even if only one link is broken
+ * at the moment.
  *
- * <p>Nodes are named by their places in the list of members.
+ * <p>Nodes are identified by their indexes in the list of members.
  */
 final class BrokenLinks {
     /** Trouble from this value on is more than a few slow answers. */
     private static final int SERIOUS = Observations.BROKEN / 2;
 
-    /** An eviction names no more ends than this. */
+    /** The maximum number of peers that an eviction names as the other ends of bad links. */
     private static final int PEERS_MAX = 5;
 
     private final List<StoreMember> members;
@@ -46,7 +47,7 @@ final class BrokenLinks {
         }));
     }
 
-    /** @param isAbsenceGuilt whether nodes without a report go before all others, as after a roll call that they have not answered */
+    /** @param isAbsenceGuilt whether nodes without a report are evicted first, as they are after a roll call that they have not answered */
     List<Eviction> evictions(boolean isAbsenceGuilt) {
         var remaining = new Remaining();
         var order = Comparator.<Integer, Boolean>comparing(node -> isAbsenceGuilt && !hasReport(node))
@@ -78,7 +79,10 @@ final class BrokenLinks {
         return IntStream.range(0, members.size());
     }
 
-    /** A slow store may be the doing of the other end, which can hold a lock there. */
+    /**
+     * The node at the other end of a link can slow the store down by holding a lock in it. A slow store therefore does not count as a node's own
+     * fault.
+     */
     private boolean hasOwnFault(int node) {
         return reportOf(node).getIsStuck() && reportOf(node).getObstacle() != Cause.SLOW_STORE;
     }
@@ -95,7 +99,7 @@ final class BrokenLinks {
         return node != other && trouble[node][other] >= Observations.BROKEN;
     }
 
-    /** For each node that is not evicted yet: its trouble, and its number of broken links, among such nodes. */
+    /** The total trouble and the number of broken links of each node, without the links to nodes that are already evicted. */
     private final class Remaining {
         private final int[] totals =
                 nodes().map(node -> Arrays.stream(trouble[node]).sum()).toArray();

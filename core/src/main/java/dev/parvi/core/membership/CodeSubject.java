@@ -17,7 +17,7 @@ public record CodeSubject(String entity, String consumer) {
         return new CodeSubject(suspect.getEntity(), suspect.getConsumer());
     }
 
-    /** Returns words that are safe in a line of the log. */
+    /** Returns a description without control characters, which is safe in a line of the log. */
     @Override
     public String toString() {
         return (consumer.isEmpty() ? "" : consumer + " for ") + entity.replaceAll("\\p{Cc}", "?");

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The steps before and after the load of one entity, and after each of its appends. Nodes and the simulation read and write in their own ways,
- * and both take these steps from here. Not thread-safe.
+ * The steps before and after the load of one entity, and after each of its appends. Real nodes and the simulation access the store in different ways,
+ * but both call this class, so the simulation tests the real steps. Not thread-safe.
  */
 public final class EntityProgress {
     private final Owner<?> owner;
@@ -41,8 +41,8 @@ public final class EntityProgress {
     }
 
     /**
-     * Like {@link #headToLoad}, for an entity that is {@linkplain Sequencer#presumeNew presumed to be new}. Its first append is fenced if it has
-     * events. It must still wait until no removed node can answer for it.
+     * Like {@link #headToLoad}, but does not read the head, because the entity is {@linkplain Sequencer#presumeNew presumed to be new}. If the entity
+     * does have events, the store refuses its first append. The entity must still wait until no removed node can answer for it.
      */
     public static CompletableFuture<Long> headOfNew(Ownership ownership) {
         return headToLoad(ownership, () -> CompletableFuture.completedFuture(0L));
@@ -67,12 +67,12 @@ public final class EntityProgress {
         release(revision);
     }
 
-    /** The probes of readiness checks store nothing. */
+    /** Readiness checks use probe entities, which store nothing. No append of a probe can therefore arrive late. */
     private boolean mayGetLateAppend() {
         return !EntityName.isProbe(owner.entity()) && owner.logs().mayGetLateAppend(owner.entity());
     }
 
-    /** The purge begins first, because the answer to a deletion waits for it. */
+    /** The reply to a deletion waits for the purge, so the purge must have begun before the sequencer releases that reply. */
     private void release(long revision) {
         if (pipeline.isDeleted() && revision == pipeline.revision()) listener.purgeHistory();
         sequencer.onStored(revision);

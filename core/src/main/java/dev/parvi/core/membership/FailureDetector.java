@@ -16,22 +16,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Observes the links of a node, and collects the reports of the others. It removes nobody and does no I/O. Thread-safe.
+ * Observes the links of this node to the others, and collects their reports. It removes no node and does no I/O. Thread-safe.
  *
  * <p>Arguments named {@code now} are milliseconds of a monotonic clock. Links are judged by the <i>running time</i> instead, which stands still while
- * this process is paused. A node that wakes up therefore accuses nobody, and a starved one is slow to.
+ * this process is paused. A node that resumes after a pause therefore does not blame the others for the silence, and a node that lacks processor time
+ * blames them later.
  */
 public final class FailureDetector {
     /** The interval of probes and reports. */
     public static final long ROUND_MILLIS = 250;
 
-    /** A node that has just joined still loads its classes, and would be just as slow after a restart. */
+    /** How long a new member may be slow. It is still loading its classes, and would be just as slow after a restart, so an eviction would not help. */
     public static final long START_MILLIS = 30_000;
 
     private static final long RUNNING_MILLIS_MAX = 2 * ROUND_MILLIS;
     private static final long REPORT_MILLIS = 2_000;
 
-    /** The number of nodes that get each probe while nothing is wrong. The others take turns, in this number of rounds. */
+    /** While nothing is wrong, only this many nodes get a probe in every round. Each other node gets a probe once in {@link #ROUNDS_FOR_ALL} rounds. */
     private static final int NEIGHBOURS = 3;
 
     private static final int ROUNDS_FOR_ALL = 16;
@@ -44,7 +45,7 @@ public final class FailureDetector {
     private final Starvation starvation = new Starvation();
     private final Set<Long> started = new HashSet<>();
 
-    /** In the order of a ring that begins after this node. */
+    /** The other members by age, as a ring that begins after this node. Each node thus has different neighbours. */
     private Map<Long, Peer> peers = Map.of();
 
     private ClusterView cluster = ClusterView.NONE;
@@ -56,7 +57,7 @@ public final class FailureDetector {
     private long undecidedSince;
 
     /**
-     * What Pekko knows.
+     * The cluster as Pekko sees it.
      *
      * @param members the nodes that should answer, including this one, oldest first
      * @param withoutHeartbeats the nodes whose heartbeats this one misses
@@ -66,15 +67,15 @@ public final class FailureDetector {
         public static final ClusterView NONE = new ClusterView(List.of(), Set.of(), false);
     }
 
-    /** The receivers of a probe and of the {@link #report}, and the value that they return to {@link #onAnswer}. */
+    /** The nodes that get a probe and the {@link #report} in this round, and the time of sending, which their answers pass back to {@link #onAnswer}. */
     public record Probes(List<Long> receivers, long sent) {}
 
-    /** The nodes whose ports are tried, and the value for {@link #onHandshakes}. */
+    /** The nodes whose ports must be tried now, and the current running time, which the caller passes back to {@link #onHandshakes}. */
     public record DuePorts(List<Long> nodes, long begun) {}
 
     /** Whether the work of this node must be compared with the work of the others. */
     public enum Comparison {
-        /** It has no others, or is no member. */
+        /** This node has no peers, or is not a member. */
         IMPOSSIBLE,
         UNNEEDED,
         NEEDED
@@ -113,7 +114,7 @@ public final class FailureDetector {
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
     }
 
-    /** A node of release 7 reports only whether it lacks the store. */
+    /** A report of release 7 says only that its node lacks the store, and has no flag for being stuck. Such a node is stuck, so this sets the flag. */
     private static DelayReport asStuck(DelayReport report) {
         return report.toBuilder()
                 .setPeers(report.getPeers().toBuilder().setIsStuck(true))
@@ -150,10 +151,12 @@ public final class FailureDetector {
         adopt(current, running);
         store.onSilence(storeSilence, running);
         work.onChecked(checked, running);
-        // A node that is removed starts again, which costs the others the processor time that they lack.
+        // A removed node restarts, and a start takes much processor time. If that time is already short, a removal
+        // makes things worse.
         areProcessorsShort = starvation.isStarved()
                 || 2 * nodesWith(peer -> peer.report.getIsStarved()).size() > peers.size() + 1;
-        // If all nodes are slow, the cluster is busy, and would be busier with a node less.
+        // If all peers are slow, the cluster is busy, and would be busier with one node less. So slowness counts only
+        // if some peer is prompt, or there is just one peer.
         var blamesSlow = peers.size() == 1
                 || !nodesWith(peer -> !peer.link.isLate(running)).isEmpty();
         for (var peer : peers.values()) {
@@ -175,7 +178,10 @@ public final class FailureDetector {
         peers = adopted;
     }
 
-    /** Without the store, nobody can be evicted, and the links of a network that returns need their whole time. */
+    /**
+     * While this node lacks the store, it can evict no node, and the whole network may be down. Failures do not count then, so that the links have
+     * their full tolerance when the network returns.
+     */
     private void judgeLink(Peer peer, boolean blamesSlow, long millis, long running) {
         var link = peer.link;
         var isTooSlow = link.isLate(running) && blamesSlow && link.age(running) >= START_MILLIS;
@@ -191,8 +197,8 @@ public final class FailureDetector {
     private boolean isExcused(Peer peer, long running) {
         var isStarting =
                 peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
-        // A starved node answers now and then. Nodes are also busy because another has frozen, so a long silence still
-        // counts.
+        // A starved node still answers now and then. Nodes can also be busy because another node has frozen, so
+        // starvation excuses no silence that is longer than the tolerance.
         var mayBeStarved = areProcessorsShort && peer.link.silence(running) < settings.tolerance();
         return (isStarting || mayBeStarved) && !peer.link.hasPortFailed();
     }
@@ -271,7 +277,10 @@ public final class FailureDetector {
         return new Observations(cluster.members(), reports);
     }
 
-    /** Returns the nodes that at least half of the members have missed for the whole tolerance, whatever the store does. */
+    /**
+     * Returns the nodes that have been silent for the whole tolerance, if at least half of the members miss them. Unlike an eviction, this needs no
+     * store.
+     */
     public synchronized List<Long> frozen(long now) {
         var witnesses = witnesses(now);
         if (2 * (witnesses.size() + 1) < cluster.members().size()) return List.of();
@@ -281,8 +290,9 @@ public final class FailureDetector {
     }
 
     /**
-     * Returns whether Pekko's resolver may act. It decides what the store has not decided for long, but only on the side of a majority whose
-     * nodes hear each other: elsewhere it would end this node, or both ends of a link.
+     * Returns whether Pekko's split-brain resolver may act. It may if a node has been unreachable for {@code unstable-after} without an eviction, and
+     * this node belongs to a majority whose nodes all miss the same peers. In any other case, the resolver would remove this node, or both ends of a
+     * link.
      */
     public synchronized boolean letsResolverDecide(long now) {
         return running(now) - undecidedSince > settings.unstableAfter();
@@ -337,7 +347,7 @@ public final class FailureDetector {
             return isWitness(now) && report.getPeers().getIsStuck();
         }
 
-        /** The last words of a process that has ended do not count. */
+        /** Returns whether the peer's last report counts. It must be recent, and the peer's port must not show that the process has ended since. */
         boolean isWitness(long now) {
             return now - reportedAt <= REPORT_MILLIS && !link.isRefusing(running(now));
         }

@@ -2,7 +2,10 @@ package dev.parvi.core.membership;
 
 /** The times of {@code parvi.node.failure}, in milliseconds. */
 public record FailureTimes(long acceptablePause, long stableAfter, long unstableAfter) {
-    /** The roster is read twice a second, but a busy store may take much longer to answer than a node does. */
+    /**
+     * The lower bound of {@link #storePause}. A busy store may take much longer to answer than a node does, so {@code acceptable-pause} may be too
+     * short.
+     */
     private static final long STORE_PAUSE_MIN = 3_000;
 
     private static final long STUCK_MIN = 6_000;
@@ -12,7 +15,10 @@ public record FailureTimes(long acceptablePause, long stableAfter, long unstable
         return acceptablePause + stableAfter;
     }
 
-    /** Returns how long the store may be silent until a node lacks it, and how long work may take until a node is stuck. */
+    /**
+     * Returns how long the store may be silent before a node counts as lacking it, and how long a node's work may take before the node counts as
+     * stuck.
+     */
     public long storePause() {
         return Math.max(acceptablePause, STORE_PAUSE_MIN);
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The members that must go, by a set of reports. At least one member always remains.
+ * The members that must be evicted according to a set of reports. At least one member always remains.
  *
  * @param isFinal whether the members without a report cannot change the result, so that no roll call is needed
  */
@@ -18,10 +18,11 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
     static final Judgement NONE = new Judgement(List.of(), true);
 
     /**
-     * Applies the first of three rules that evicts a node. The next rule gets its turn when that node is no member any more.
+     * Tries three rules in order: nodes that are gone, nodes that are stuck, and broken links. Only the first rule that evicts a node applies. A
+     * later rule can apply in a later call, when that node is no longer a member.
      *
      * @param members oldest first
-     * @param reports by observer; those of other nodes are ignored
+     * @param reports by observer; reports of nodes that are not members are ignored
      */
     static Judgement of(List<StoreMember> members, Map<Long, PeerReport> reports) {
         var witnesses = members.stream()
@@ -48,14 +49,17 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
         return idsOf(evictions);
     }
 
-    /** Returns whether a majority has found that the processes or machines are gone, which needs no confirmation by the store. */
+    /**
+     * Returns whether a majority has found that the evicted processes or machines are gone. Such an eviction takes effect before the store has
+     * recorded it.
+     */
     boolean isProven() {
         return isFinal
                 && evictions.stream()
                         .allMatch(each -> each.getCause() == Cause.REFUSING || each.getCause() == Cause.UNREACHABLE);
     }
 
-    /** No witness reaches the port of these nodes. A node is never gone for itself, so its own report clears it. */
+    /** Returns the nodes whose ports no witness reaches. A node never reports its own port as failed, so a node that is a witness itself is never gone. */
     private static List<Eviction> gone(List<StoreMember> members, List<PeerReport> witnesses) {
         return members.stream()
                 .filter(node -> witnesses.stream()
@@ -70,7 +74,7 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
                 .toList();
     }
 
-    /** These nodes still report that they are stuck, and a node that can work has waited long enough for them. */
+    /** Returns the nodes that still report that they are stuck, and for which a node that can work has waited long enough. */
     private static List<Eviction> stuck(List<StoreMember> members, List<PeerReport> witnesses) {
         var overdue = witnesses.stream()
                 .filter(report -> !report.getIsStuck())

@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The promises that a node has received and given, and the time until which it cannot be removed. Its holder counts from before the request, and the
- * other side from after it, for a tenth longer: clocks may differ by any offset, and by that much in speed. Only {@link #isValid} is thread-safe.
+ * The promises that a node has received and given, and the time until which the node cannot be removed. The receiver of a promise counts its duration
+ * from before the request. The giver counts from after the request, and for a tenth longer. The clocks of the two nodes may therefore differ by any
+ * offset, and by a tenth in speed. Only {@link #isValid} is thread-safe.
  */
 final class Lease {
-    /** How long a challenge must remain unanswered. */
+    /** How long a challenge must remain unanswered before the challenger may replace the members. */
     static final long CHALLENGE_MILLIS = 3_000;
 
     private static final long UNCHALLENGED_MILLIS = 2_500;
@@ -22,7 +23,7 @@ final class Lease {
     /** By node, the time at which its latest promise was requested. */
     private final Map<Long, Moment> received = new HashMap<>();
 
-    /** By node, the uptime until which this one must not remove it. */
+    /** For each other node, the uptime until which this node must not remove it. */
     private final Map<Long, Long> given = new HashMap<>();
 
     /** The nodes whose removal has begun. */
@@ -31,7 +32,10 @@ final class Lease {
     private Moment unchallenged = EXPIRED;
     private volatile Moment until = EXPIRED;
 
-    /** While a virtual machine is suspended, only the time of day may continue, so both clocks count. */
+    /**
+     * While a virtual machine is suspended, its uptime may stand still although its time of day continues. So the lease ends when either clock
+     * reaches the end.
+     */
     boolean isValid(Moment now) {
         var end = until;
         return now.uptime() < end.uptime() && now.millis() < end.millis();
@@ -41,7 +45,7 @@ final class Lease {
         received.merge(node, requested, Lease::later);
     }
 
-    /** @param begun the start of a request that has shown this node in a roster without a challenge */
+    /** @param begun the start of a request to the store that has found this node in the roster, and no open challenge */
     void onUnchallenged(Moment begun) {
         unchallenged = later(unchallenged, begun);
     }
@@ -66,19 +70,22 @@ final class Lease {
         until = EXPIRED;
     }
 
-    /** A member may hold a lease from a roster that did not list this node yet. */
+    /**
+     * Call it when a node first appears in the roster here. That node may hold a lease from a roster that did not list this node yet, and thus
+     * without this node's promise. So this node does not remove it until such a lease has ended.
+     */
     void onListed(long node, Moment now) {
         given.merge(node, now.uptime() + CHALLENGE_MILLIS, Math::max);
     }
 
-    /** Returns false if no promise can be given any more. */
+    /** Promises not to remove the node for the time of a lease. Returns false instead if the removal of the node has begun. */
     boolean give(long node, Moment now) {
         if (condemned.contains(node)) return false;
         given.merge(node, now.uptime() + PROMISED_MILLIS, Math::max);
         return true;
     }
 
-    /** Returns whether the node may be removed. It then gets no further promises. */
+    /** Returns true if all promises to the node have expired, so that it may be removed. The node then gets no further promises. */
     boolean condemn(long node, Moment now) {
         if (given.getOrDefault(node, Long.MIN_VALUE) > now.uptime()) return false;
         condemned.add(node);

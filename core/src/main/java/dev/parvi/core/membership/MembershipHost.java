@@ -21,7 +21,10 @@ public interface MembershipHost {
     /** Returns what the cluster has decided so far. Thread-safe. */
     View view();
 
-    /** Asks a node for {@link StoreMembership#promise}. If it agrees, {@link StoreMembership#onPromised} follows with the same time. */
+    /**
+     * Asks another node to call its {@link StoreMembership#promise}. If that node agrees, the host calls {@link StoreMembership#onPromised} with the
+     * same time.
+     */
     void askForPromise(long node, Moment time);
 
     /** Returns whether it is proven that this process has ended. */
@@ -40,7 +43,8 @@ public interface MembershipHost {
         return Map.of();
     }
 
-    default Pauses pauses() {
+    /** Returns how long the first and each further quarantine of the same code lasts. */
+    default Pauses quarantineLengths() {
         return Pauses.DEFAULT;
     }
 

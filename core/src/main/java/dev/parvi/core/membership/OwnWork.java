@@ -5,10 +5,10 @@ import dev.parvi.protobuf.Eviction.Cause;
 
 /** Whether the work of this node completes, and how it compares with the work of another node. Times are milliseconds of the node's running time. */
 final class OwnWork {
-    /** Drivers back off, so other nodes may need as long as an outage has lasted to work again, up to this time. */
+    /** Drivers back off during an outage. So after this node has been stuck, the others get as much time again to recover, but at most this time. */
     private static final long RECOVERY_MILLIS = 30_000;
 
-    /** Nodes that are short of the same thing differ by less. */
+    /** A stuck node is blamed only if it is this many times slower than this node. Nodes that suffer from the same shortage differ by less. */
     private static final int SLOWER_BY = 4;
 
     private static final int BUSIER_BY = 2;
@@ -45,23 +45,24 @@ final class OwnWork {
         return state.perSecond();
     }
 
-    /** Returns whether a fault that this node had too may still explain why another node is stuck. */
+    /** Returns whether this node has recently been stuck too. A fault that all nodes shared may then still explain why another node is stuck. */
     boolean isRecovering(long now) {
         return now <= recoveredAt;
     }
 
     /**
-     * Returns whether this node shows that the fault of a stuck node is that node's own.
+     * Returns whether this node works so much better than a stuck node that the fault must lie with the stuck node.
      *
      * @param isNew whether the other node is still loading and compiling its classes
      */
     boolean outdoes(DelayReport stuck, boolean isNew) {
         if (!store.isPrompt() || !state.hasWritten()) return false;
-        // A node of release 7 reports no lag.
+        // A report of release 7 has no lag, so a lag of 0 is not compared.
         if (stuck.getLagMillis() > 0 && stuck.getLagMillis() < SLOWER_BY * state.lagMillis()) return false;
         return switch (stuck.getPeers().getObstacle()) {
             case BLOCKED_LOG -> !state.isLogStalled();
-            // A ring may have lost only some ranges, which the check of this node has happened to miss.
+            // A Cassandra ring may have lost only some ranges, and this node's check may have missed them by chance. So
+            // this node's other appends and loads must have succeeded too.
             case FAILING_STORE -> !state.hasFailedLately();
             case SLOW_STORE, BLOCKED_THREADS -> !isNew && !isBusier(stuck) && !state.hasFailedLately();
             default -> true;

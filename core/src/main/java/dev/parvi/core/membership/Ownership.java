@@ -9,15 +9,18 @@ public interface Ownership {
     /** For a process that shares its entities with no other. */
     Ownership ALWAYS = () -> true;
 
-    /** Returns whether no other node can have taken over an entity of this one until now. False only means that this is unknown. */
+    /** Returns true if no other node can have taken over an entity of this node so far. False means only that this is unknown. */
     boolean isCertain();
 
-    /** Completes when it is known that no other node had taken over an entity of this one at the time of the call. */
+    /** Completes when it is known that no other node had taken over an entity of this node at the time of the call. */
     default CompletableFuture<Void> confirm() {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Does the same as {@link #confirm} for a check of readiness, which is no reason to keep a lease. */
+    /**
+     * Like {@link #confirm}, but does not count as a use of the lease. Readiness checks call it, so that they do not make an idle node renew its
+     * lease.
+     */
     default CompletableFuture<Void> confirmOnce() {
         return confirm();
     }
@@ -40,7 +43,7 @@ public interface Ownership {
         return 0;
     }
 
-    /** Completes when an entity may use the head that it has just read: if the store has lost events, this node has a new generation by then. */
+    /** Completes when an entity may use the head that it has just read. If the store has lost events, this node has begun a new generation by then. */
     default CompletableFuture<Void> afterLoad() {
         return CompletableFuture.completedFuture(null);
     }

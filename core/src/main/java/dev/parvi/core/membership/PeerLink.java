@@ -2,18 +2,24 @@ package dev.parvi.core.membership;
 
 /** What a node has observed of one other node: the answers to its probes, and its port. Times are milliseconds of the observer's running time. */
 final class PeerLink {
-    /** The trouble of a link that has recently lost a handshake or delayed an answer. It decides only between the two ends of a broken link. */
+    /**
+     * The trouble of a link that has recently lost a handshake or delayed an answer. The value is too low to break a link. It only helps to choose
+     * which end of a broken link is evicted.
+     */
     static final int UNSTEADY = 10;
 
     static final long UNSTEADY_MILLIS = 30_000;
 
-    /** A probe that has waited for this time alerts the cluster. */
+    /** If a probe has waited for this time, the link is suspect, and all nodes begin to probe all others. */
     private static final long OVERDUE_MILLIS = 450;
 
     /** Each connection costs the receiver a stream, so its port is tried only while a probe has waited for this time. */
     private static final long PORT_DUE_MILLIS = 100;
 
-    /** The pause after the port has accepted. It doubles each time, because a paused process leaves the connections in its queue. */
+    /**
+     * The base of the pause after the port has accepted a connection. A paused process leaves connections in its queue, which would fill up. So the
+     * pause doubles with each accepted connection.
+     */
     private static final long ACCEPTED_MILLIS = 200;
 
     private static final long ACCEPTED_MILLIS_MAX = 1_600;
@@ -21,7 +27,7 @@ final class PeerLink {
     /** The number of handshakes in a row that must fail for a machine to be unreachable. */
     private static final int SILENCES = 3;
 
-    /** The time beyond the acceptable pause in which a machine may return. */
+    /** How much longer than the acceptable pause a machine may be silent before it counts as unreachable. */
     private static final long SILENCE_MILLIS = 1_000;
 
     /** A process whose port refuses is alive if it has sent a report within this time, which is a little more than a round. */
@@ -100,7 +106,10 @@ final class PeerLink {
         return isSlow || port == PortAnswer.REFUSED || silence(now) > OVERDUE_MILLIS;
     }
 
-    /** Counts the time of a round as a failure. Lateness shows only after the acceptable pause, which then counts too. */
+    /**
+     * Counts the time of a round as a failure. A node is known to be late only after the acceptable pause has passed, so that pause is counted too,
+     * once.
+     */
     void onFailing(long millis, long now) {
         allowance.onFailing(isLate(now) ? Math.min(now - failedAt, settings.acceptablePause() + millis) : millis);
         failedAt = now;
@@ -111,13 +120,13 @@ final class PeerLink {
         if (isSuspect(now)) unsteadyAt = now;
     }
 
-    /** Counts nothing for this round, and lets the time for an unreachable machine begin again. */
+    /** Counts this round neither as failing nor as working, and restarts the time after which a silent machine is unreachable. */
     void suspend(long now) {
         failedAt = now;
         suspendedAt = now;
     }
 
-    /** Forgets all failures so far, including the beginning of one that lasts. */
+    /** Forgets all failures so far. A failure that still continues counts only from now on. */
     void excuse(long now) {
         allowance.restore();
         failedAt = now;
@@ -153,12 +162,15 @@ final class PeerLink {
         return isPortSilent() && counted > settings.acceptablePause() + SILENCE_MILLIS;
     }
 
-    /** Returns whether more than a slow process is behind the silence. */
+    /** Returns whether the port refuses connections or does not answer. A process that is merely slow causes neither. */
     boolean hasPortFailed() {
         return port == PortAnswer.REFUSED || isPortSilent();
     }
 
-    /** A port that has accepted twice belongs to a paused process. It stops doing so when its queue is full, which says nothing about the machine. */
+    /**
+     * If a port has accepted twice while no probe was answered, its process is paused. Such a port falls silent when its queue is full, so its
+     * silence does not show that the machine is lost.
+     */
     private boolean isPortSilent() {
         return accepted < 2 && silences >= SILENCES;
     }

@@ -1,8 +1,8 @@
 package dev.parvi.core.membership;
 
 /**
- * Lets the oldest nodes try an append first, when many want the same one. The first three try at once. Each further second admits three times as
- * many, so a hundred nodes compete only if the append has not succeeded for three seconds.
+ * Lets the oldest nodes try first when many nodes want to make the same append. The three oldest try at once, nine may try after one second, 27 after
+ * two seconds, and so on. Many nodes therefore compete only if the append has not succeeded for seconds.
  */
 final class Precedence {
     private static final int GROWTH = 3;

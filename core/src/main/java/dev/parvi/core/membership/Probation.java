@@ -5,8 +5,10 @@ import dev.parvi.protobuf.Eviction.Cause;
 import java.util.Set;
 
 /**
- * Decides when a new node may join. It must reach all members. While the cluster misses a node that was evicted for its links, delays or work, it must
- * do so and complete its {@link WorkCheck} for a while without a failure, because it may be that node with the same fault. An address cannot tell: a pod gets a new one.
+ * Decides when a new node may join. The node must reach all members. If the cluster still misses a node that was evicted for its links, delays or
+ * work, the new node may be that node with the same fault. Its address does not show this, because a restarted pod gets a new address. In that case,
+ * the new node must reach all members and complete its {@link WorkCheck} without a failure for 5 to 30 seconds. A round of these checks fails if it
+ * takes longer than {@link FailureTimes#storePause}, so no node joins then while a write to the store takes that long.
  */
 public final class Probation {
     private static final long FIRST_MILLIS = 5_000;
@@ -28,7 +30,7 @@ public final class Probation {
         this.checkedAt = now;
     }
 
-    /** Returns how long the checks must succeed. The time doubles with each recent eviction, for faults that come and go. */
+    /** Returns how long the checks must succeed. The time doubles with each recent eviction, so that a fault that comes and goes is noticed too. */
     public long millisFor(Roster roster, long timeOfDay) {
         var recent = roster.list().getEvictionsList().stream()
                 .filter(eviction -> eviction.getCause() != Cause.UNLOCKED && eviction.getCause() != Cause.REFUSING)
@@ -40,7 +42,10 @@ public final class Probation {
         return Math.min(millisMax, FIRST_MILLIS << Math.min(times - 1, Byte.SIZE));
     }
 
-    /** A node with such a fault passes the check of the members, so only a probation keeps it out, however long the fault lasts. */
+    /**
+     * A node that cannot work still reaches all members, so only the probation keeps it out. Such an eviction therefore counts until the node is
+     * replaced, however old the eviction is.
+     */
     private static boolean isMissedForWork(Eviction eviction) {
         return !eviction.getIsReplaced() && OF_WORK.contains(eviction.getCause());
     }

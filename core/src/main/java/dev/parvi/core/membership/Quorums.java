@@ -1,10 +1,14 @@
 package dev.parvi.core.membership;
 
 /**
- * How many nodes may act on their own.
+ * How many nodes may act without the others.
+ *
+ * <p>By default, both numbers are a majority of the configured nodes. Lowering {@code formation.required-contact-points} lowers the first, but raises
+ * the second. With 1, a single node can found a cluster, but queries during an outage of the store need all nodes to be running.
  *
  * @param founding the number of nodes that are needed to replace the members of a store
- * @param withoutStore the number of nodes that keep their leases while the store is away: too few are left for a founding
+ * @param withoutStore the number of nodes that must reach each other to keep their leases while the store is unavailable. The remaining nodes are
+ *     then too few to found another cluster
  */
 public record Quorums(int founding, int withoutStore) {
     /** For a process that does not know how many others there may be. */

@@ -14,21 +14,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The part of one node in the evictions of its cluster: it says what to append to the roster. The package description has the protocol. */
+/** Decides what this node appends to the roster in order to evict other nodes. The package description explains the protocol. */
 final class RollCall {
     /** How long a roll call stays open after its last answer. */
     private static final long ANSWER_MILLIS = 3_000;
 
-    /** A node that would not close the roll call with an eviction leaves this time to one that would. */
+    /** After this time, any node closes a roll call without an eviction. Until then, a node that would evict has the chance to close it. */
     private static final long ABANDONED_MILLIS = 3 * ANSWER_MILLIS;
 
-    /** One read of the roster counts for no more than this, so a slow store gives the others more time. */
+    /**
+     * The time of an open roll call is counted by reads of the roster, and each read adds at most this much. A slow store thus gives the others more
+     * time to answer.
+     */
     private static final long READ_MILLIS_MAX = 500;
 
     private final long self;
     private final Precedence precedence = new Precedence();
 
-    /** The evictions that needed no store, until the roster shows them. */
+    /** The evictions that were proven without the store, until the roster shows them. */
     private final Map<Long, Eviction> unrecorded = new LinkedHashMap<>();
 
     private final Set<Long> announced = new HashSet<>();
@@ -59,13 +62,13 @@ final class RollCall {
     /** @param pauseMillis the time since the previous read that has succeeded */
     void onRead(Roster roster, long pauseMillis) {
         var stored = roster.rollCall();
-        // Nobody can answer while the store is away.
+        // No node can answer while the store is unavailable, so the time begins again after a long gap between reads.
         var continues = stored.equals(open) && pauseMillis < ANSWER_MILLIS;
         openMillis = continues ? openMillis + Math.min(pauseMillis, READ_MILLIS_MAX) : 0;
         open = stored;
     }
 
-    /** The evictions from before this node's time are no news, unless its cluster still has the node. */
+    /** Marks the evictions from before this node's admission as announced, except for evicted nodes that are still in its view of the cluster. */
     void onAdmitted(Roster roster, Set<Long> inView) {
         roster.list().getEvictionsList().stream()
                 .map(Eviction::getId)
@@ -73,7 +76,7 @@ final class RollCall {
                 .forEach(announced::add);
     }
 
-    /** Returns each eviction once. */
+    /** Returns the evictions that no earlier call has returned. */
     List<Eviction> takeNews(Roster roster) {
         var known = new ArrayList<>(roster.list().getEvictionsList());
         known.addAll(unrecorded.values());
@@ -88,13 +91,14 @@ final class RollCall {
     Optional<Roster> next(Roster roster, Moment now) {
         var wanted = wanted(roster, now);
         if (wanted.isEmpty()) precedence.reset();
-        // Isolated nodes receive no reports, so all of them would be the first to open a roll call.
+        // Usually, only older nodes with a report count for the rank. But isolated nodes receive no reports, so each of
+        // them would have rank 0. To open a roll call, all older nodes therefore count.
         return wanted.filter(next -> precedence.isTurnOf(
                 rank(roster.rollCall().isEmpty() && !next.rollCall().isEmpty() ? node -> true : this::canAppend),
                 now.uptime()));
     }
 
-    /** A node never evicts itself, because the nodes that would remain might have ended since their reports. */
+    /** The other nodes might have ended since they sent their reports. A node therefore never evicts itself, because it might be the last living node. */
     private Optional<Roster> wanted(Roster roster, Moment now) {
         var proven = unrecorded.values().stream()
                 .filter(eviction -> roster.evictionOf(eviction.getId()).isEmpty())
@@ -113,7 +117,8 @@ final class RollCall {
         if (!Judgement.of(members, answered).ids().equals(threatened)) return Optional.of(roster.calling(answered));
         if (!stored.equals(open) || openMillis < ANSWER_MILLIS) return Optional.empty();
 
-        // A node goes only if it could see that it would, and if the fault lasts.
+        // A node is evicted only if the stored reports have threatened it, so that it could answer, and if the current
+        // reports still show the fault.
         var confirmed = Judgement.of(members, merge(observed.reports(), stored)).evictions().stream()
                 .filter(eviction -> threatened.contains(eviction.getId()))
                 .toList();

@@ -28,13 +28,13 @@ public record Roster(long revision, MemberList list) {
 
     public static final Duration LEASE_MAX = Duration.ofMillis(Lease.CHALLENGE_MILLIS);
 
-    /** A removed node matters only until it has learned of its removal. */
+    /** The number of removed ids that the roster keeps. An id is needed only until its node has read of the removal. */
     private static final int REMOVED_MAX = 256;
 
     /** The number of earlier evictions that remain when new ones are added. */
     private static final int EVICTIONS_KEPT = 16;
 
-    /** Reads the current roster. Only its revision is read if it is still this one. */
+    /** Reads the current roster. If the head of the log is still the revision of this roster, returns this roster without reading an event. */
     public CompletableFuture<Roster> refresh(Logs logs) {
         return logs.head(LOG).thenCompose(head -> {
             if (head == revision || head == 0) return CompletableFuture.completedFuture(head == 0 ? NONE : this);
@@ -90,8 +90,8 @@ public record Roster(long revision, MemberList list) {
     }
 
     /**
-     * Removes all members, whether they are alive or not. Returns false if the roster has changed meanwhile. A removed member may answer for
-     * {@link #LEASE_MAX} more.
+     * Removes all members, whether they are alive or not. Returns false if the roster has changed meanwhile. A removed member may still hold a lease,
+     * so it may answer requests for another {@link #LEASE_MAX}.
      *
      * @param successor seals the store, so that no process can become a member; empty to open it
      */
@@ -114,12 +114,15 @@ public record Roster(long revision, MemberList list) {
                 .addAllRemoved(removed.subList(Math.max(0, removed.size() - REMOVED_MAX), removed.size())));
     }
 
-    /** A node that leaves is no sign that the others are alive, so a challenge remains. */
+    /**
+     * Returns the next roster, without a node that leaves. Its leaving does not show that the other members are alive, so an open challenge stays
+     * open.
+     */
     Roster leftBy(long id) {
         return next(without(List.of(id)).list.toBuilder().setChallenged(list.getChallenged()));
     }
 
-    /** The member takes the place of an evicted node that had its address, and of all whose cluster had no more members than there are now. */
+    /** Adds the member. An evicted node counts as replaced if it had the member's address, or if the cluster is again as large as before that eviction. */
     Roster with(StoreMember member) {
         var joined = list.toBuilder().clearChallenged().addMembers(member);
         for (var eviction : joined.getEvictionsBuilderList())
@@ -132,7 +135,7 @@ public record Roster(long revision, MemberList list) {
         return next(emptied().setCluster(cluster).addMembers(founder));
     }
 
-    /** A new cluster misses no node of the earlier one. */
+    /** Removes all members. The next cluster must not wait for nodes that the earlier cluster has evicted, so all evictions are marked as replaced. */
     private MemberList.Builder emptied() {
         var empty = without(ids()).list.toBuilder().clearRollCall();
         empty.getEvictionsBuilderList().forEach(eviction -> eviction.setIsReplaced(true));
@@ -171,7 +174,7 @@ public record Roster(long revision, MemberList list) {
         return new Roster(revision + 1, changed.build());
     }
 
-    /** Stores this roster. Returns false if another one has its revision. */
+    /** Stores this roster. Returns false if another process has already stored a roster with this revision. */
     CompletableFuture<Boolean> store(Logs logs, long nowMillis) {
         return logs.append(
                 LOG,

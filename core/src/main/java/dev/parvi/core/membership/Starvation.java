@@ -1,14 +1,17 @@
 package dev.parvi.core.membership;
 
 /**
- * Whether this node is short of processor time, by the time that its rounds are late. Its messages pass many threads, each of which waits as long
- * as a round does. So answers take much longer than rounds, although all links and nodes work.
+ * Detects that this node is short of processor time, from how late its rounds are. A message passes through many threads, and each thread waits for a
+ * processor as long as a round does. Answers are therefore delayed much more than rounds, although all links and nodes work.
  */
 final class Starvation {
-    /** Rounds of a busy node take up to 300 ms on average. From 400 ms on, answers take longer than the acceptable pause. */
+    /**
+     * The longest round that is not late. Rounds of a busy node take up to 300 ms on average. From 400 ms on, answers take longer than the acceptable
+     * pause.
+     */
     private static final long PUNCTUAL_MILLIS = FailureDetector.ROUND_MILLIS + 75;
 
-    /** A single long pause is no starvation, so it counts only as much as a short one. */
+    /** A single long pause is not starvation, so one late round counts for at most this time. */
     private static final long COUNTED_MILLIS_MAX = 1_000;
 
     private static final long LOST_MILLIS_MAX = 8_000;

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 
 /** How the store answers this node. Times are milliseconds of the node's running time. */
 final class StoreLink {
-    /** The roster is read twice a second, so a longer silence is a slow read. */
+    /** The roster is read twice a second, so a silence longer than this means that a read is slow. */
     private static final long PROMPT_MILLIS = 1_200;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -27,7 +27,7 @@ final class StoreLink {
         return silence.orElse(0) > settings.storePause();
     }
 
-    /** Returns whether the store is more than slow, or this node does not ask it yet. */
+    /** Returns whether the store has been silent for so long that it counts as unavailable rather than slow, or this node does not read it yet. */
     boolean isAway() {
         return silence.isEmpty() || silence.getAsLong() > Math.max(settings.tolerance(), settings.storePause());
     }

@@ -15,20 +15,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one process in the roster of its store. The package description explains the protocol. {@link #advance}, {@link #promise} and {@link
- * #onPromised} belong to the thread of the host; the other methods are thread-safe.
+ * Maintains the entry of one process in the roster of its store. The package description explains the protocol. {@link #advance}, {@link #promise}
+ * and {@link #onPromised} must be called on the thread of the host; the other methods are thread-safe.
  */
 public final class StoreMembership implements Ownership {
-    /** How often {@link #advance} must be called. A node needs longer to join, so none is missed. */
+    /** How often {@link #advance} must be called. A node needs longer than this to join, so every node appears in the view of at least one call. */
     public static final long TICK_MILLIS = 100;
 
     private static final long ROUND_MILLIS = 400;
     private static final long IDLE_AFTER_MILLIS = 15_000;
 
-    /** The store counts as away when a read has lasted for this number of rounds. A pause of the process is no round. */
+    /**
+     * The store counts as unavailable when a read has lasted for this number of rounds. No rounds run while the process is paused, so a pause does
+     * not count.
+     */
     private static final int AWAY_ROUNDS = 3;
 
-    /** For an import, which keeps the store busy, and for a search, which must not miss slow members. No client waits for either. */
+    /**
+     * How long a challenge stays open in two cases. An import keeps the store busy, so answers may be slow, and {@link #findLiving} must not miss
+     * slow members. No client waits in either case, so the longer time does no harm.
+     */
     private static final long LONG_CHALLENGE_MILLIS = 10_000;
 
     private static final String REMOVED = "the store has removed it from its members";
@@ -91,7 +97,7 @@ public final class StoreMembership implements Ownership {
         ENDED
     }
 
-    /** A challenge that was stored before this uptime. */
+    /** An open challenge: the revision of its roster, and the uptime from which this process has waited for an answer. */
     private record Challenge(long revision, long since) {}
 
     @Override
@@ -135,7 +141,10 @@ public final class StoreMembership implements Ownership {
         return roster.quarantines().size();
     }
 
-    /** Ends the quarantines of an entity, and of the consumers for it. Completes with false if there is none. It waits for the store, unless the caller completes it. */
+    /**
+     * Ends the quarantines of an entity, and of the consumers that handle its events. Completes with false if there is none. The request has no time
+     * limit: it waits for the store until the caller gives up by completing the future.
+     */
     public CompletableFuture<Boolean> endQuarantine(String entity) {
         var result = new CompletableFuture<Boolean>();
         step(now -> suspects.pardon(entity, roster, result));
@@ -148,7 +157,10 @@ public final class StoreMembership implements Ownership {
         return result;
     }
 
-    /** Makes this process the only member, unless a member is alive. Returns the roster that shows which of the two is the case. */
+    /**
+     * Makes this process the only member, unless a member is alive. Returns the resulting roster, which lists either this process or the living
+     * members.
+     */
     public CompletableFuture<Roster> found() {
         var result = new CompletableFuture<Roster>();
         step(now -> {
@@ -174,7 +186,7 @@ public final class StoreMembership implements Ownership {
         return result;
     }
 
-    /** Gives up all entities. Completes when the roster shows it, so that no other process has to wait for this one. */
+    /** Gives up all entities. Completes when the roster no longer lists this process, so that the next process need not wait for a challenge. */
     public CompletableFuture<Void> leave() {
         step(now -> {
             if (state == State.MEMBER) state = State.LEAVING;
@@ -188,7 +200,10 @@ public final class StoreMembership implements Ownership {
         return roster;
     }
 
-    /** Returns the time since the store has last answered, in milliseconds. The result is empty unless this process is a member, which asks twice a second. */
+    /**
+     * Returns the milliseconds since the last successful read of the roster. Only a member reads it regularly, so the result is empty for any other
+     * process.
+     */
     public OptionalLong storeSilence() {
         return state == State.MEMBER ? OptionalLong.of(host.now().uptime() - readAt) : OptionalLong.empty();
     }
@@ -201,7 +216,7 @@ public final class StoreMembership implements Ownership {
         });
     }
 
-    /** Returns whether this process has promised not to remove the node for the time of a lease. */
+    /** Promises not to remove the node for the time of a lease, if that is still possible. Returns whether the promise is given. */
     public boolean promise(long node) {
         var view = host.view();
         return state != State.ENDED && view.others().contains(node) && lease.give(node, host.now());
@@ -240,7 +255,7 @@ public final class StoreMembership implements Ownership {
 
     private void observe(Moment now) {
         observeAt = now.uptime() + TICK_MILLIS / 2;
-        // The roster of a node outside may be old, or that of another cluster.
+        // Until this node is a member, its roster may be old or belong to another cluster, so it is ignored.
         var known = state == State.OUTSIDE ? Roster.NONE : roster;
         rollCall.observe(host.observations(), known);
         rollCall.takeNews(known).forEach(host::onEvicted);
@@ -261,14 +276,15 @@ public final class StoreMembership implements Ownership {
     private void request(View view, Moment now) {
         var isRound = now.uptime() >= roundAt;
         if (isRound) {
-            // What was known about the store before a pause may be outdated.
+            // A round that is this late means that the process was paused. What it knew about the store may be
+            // outdated.
             if (now.uptime() - roundAt > AWAY_ROUNDS * ROUND_MILLIS) {
                 resumedAt = now.uptime();
                 roundsWithoutStore = 0;
             }
             roundAt = now.uptime() + ROUND_MILLIS;
             if (isReading) roundsWithoutStore = Math.min(AWAY_ROUNDS, roundsWithoutStore + 1);
-            // The members cannot answer a challenge while the store is away.
+            // The members cannot answer a challenge while the store is unavailable, so the wait begins again.
             if (roundsWithoutStore == AWAY_ROUNDS && challenge != null)
                 challenge = new Challenge(challenge.revision, now.uptime());
             lease.forgetAllBut(others);
@@ -283,7 +299,7 @@ public final class StoreMembership implements Ownership {
         else if (view.status() != Status.DOWN) maintain(view, now);
     }
 
-    /** All nodes ask all others, so idle ones do without a lease while the store can confirm their answers. */
+    /** A lease costs a message to every other node in each round. An idle node therefore keeps no lease while the store can confirm its answers. */
     private boolean needsLease(Moment now) {
         if (isLeaseUsed) leaseUsedAt = now.uptime();
         isLeaseUsed = false;
@@ -295,7 +311,8 @@ public final class StoreMembership implements Ownership {
         else if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
             append(roster.with(self), now);
         else if (roster.list().getMembersList().stream().allMatch(host::hasEnded)) onAbandoned(now);
-        // Members that cannot reach the store rely on the quorum.
+        // Living members that cannot reach the store cannot answer a challenge. Their leases assume that the other
+        // nodes are too few to replace them, so a challenge needs the founding quorum.
         else if (founding != null || view.others().size() + 1 >= quorums.founding()) challenge(now);
     }
 
@@ -316,7 +333,7 @@ public final class StoreMembership implements Ownership {
                         >= (isImport || isSearch ? LONG_CHALLENGE_MILLIS : Lease.CHALLENGE_MILLIS);
     }
 
-    /** No member is alive on this store. */
+    /** Called when no member of the roster is alive. Replaces the members, unless this process only searches for them. */
     private void onAbandoned(Moment now) {
         if (isSearch) {
             challenge = null;
@@ -367,7 +384,8 @@ public final class StoreMembership implements Ownership {
         when(known.refresh(host.logs()), (read, now) -> {
             isReading = false;
             roundsWithoutStore = read == null && begun.uptime() >= resumedAt ? AWAY_ROUNDS : 0;
-            // An append of this node may have overtaken the read. Otherwise, an older roster is from a restored store.
+            // A read can return an older roster for two reasons. If an append of this node has overtaken the read, the
+            // result is ignored. Otherwise the store was restored, and the result counts.
             if (read == null || read.revision() < roster.revision() && !known.equals(roster)) return;
             mayAppend = true;
             rollCall.onRead(read, now.uptime() - readAt);

@@ -24,7 +24,7 @@ public final class SuspectText {
                 + suspect.getAddress();
     }
 
-    /** For clients, which get no address. */
+    /** For clients. Unlike the texts for operators, it contains no address of a node. */
     static String refusal(CodeSubject subject, Suspect.Cause cause) {
         return "the code of " + subject + " is quarantined, because it "
                 + (fillsHeap(cause) ? "has filled the heap of a node" : "has not returned") + "; see parvi quarantine";

@@ -17,13 +17,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one node in the quarantines of its cluster: it says what to append to the roster. The package description has the protocol. Only
+ * Decides what this node appends to the roster in order to begin and end quarantines. The package description explains the protocol. Only
  * {@link #refusal} and {@link #convict} are thread-safe.
  */
 final class Suspects {
-    /** Each change of the roster repeats all entries. Code that does not return gets at most half of them, because it ends no node. */
+    /**
+     * Each change of the roster stores all entries again, so their number is limited. Code that does not return ends no node, and is thus less
+     * dangerous than code that fills the heap. It gets at most half of the entries.
+     */
     private static final int ENTRIES_MAX = 256;
-    /** The pauses of a subject stop growing if it has been free for this long. */
+    /** Each quarantine of a subject is longer than the last. After the subject has been free for this time, its earlier quarantines are forgotten. */
     private static final Duration REMEMBERED = Duration.ofDays(1);
 
     private final MembershipHost host;
@@ -31,7 +34,7 @@ final class Suspects {
     private final Precedence precedence = new Precedence();
     /** The quarantines that this node has begun, until the roster shows them. */
     private final Map<CodeSubject, Cause> unrecorded = new ConcurrentHashMap<>();
-    /** The uptime at which this node has first read each quarantine. Times of day may be wrong. */
+    /** The uptime at which this node has first read each quarantine. Its length is counted from then, because the stored time of day may be wrong. */
     private final Map<Suspect, Long> readAt = new HashMap<>();
 
     private final List<Pardon> pardons = new ArrayList<>();
@@ -63,7 +66,10 @@ final class Suspects {
         else pardons.add(new Pardon(quarantines, result));
     }
 
-    /** Code that fills another heap is refused too, because work can arrive here before the roster shows the loss of that node. */
+    /**
+     * Updates the code that this node refuses to run. That includes code that is filling the heap of another node: if that node ends, its work can
+     * arrive here before the roster shows the loss.
+     */
     void onRoster(Roster roster, Moment now) {
         var refused = new HashMap<CodeSubject, String>();
         var quarantines = roster.quarantines();
@@ -90,10 +96,11 @@ final class Suspects {
     /**
      * Returns the roster that this node should append now.
      *
-     * @param rank the number of nodes that should record the end of a pause before this one
+     * @param rank the number of nodes that should try to record the end of a quarantine before this node does
      */
     Optional<Roster> next(Roster roster, long rank, Moment now) {
-        // Code that is convicted at its end must not be missed between the two.
+        // Code can be convicted just as it ends. The running code is read first, so that such code is in at least one
+        // of the two maps.
         var running = host.dangerousCode();
         var convicted = Map.copyOf(unrecorded);
         var stored = roster.list().getSuspectsList();
@@ -119,7 +126,7 @@ final class Suspects {
     private void endQuarantines(Map<CodeSubject, Suspect> entries, long rank, Moment now) {
         var over = readAt.entrySet().stream()
                 .filter(read -> now.uptime() - read.getValue()
-                        >= host.pauses().of(read.getKey()).toMillis())
+                        >= host.quarantineLengths().of(read.getKey()).toMillis())
                 .map(Map.Entry::getKey)
                 .toList();
         if (over.isEmpty()) precedence.reset();
@@ -144,7 +151,7 @@ final class Suspects {
                         each.getStage() == Stage.FREE && now.millis() - each.getTimeMillis() > REMEMBERED.toMillis());
         var earlier = entries.getOrDefault(subject, Suspect.getDefaultInstance());
         var max = cause == Cause.FILLS_HEAP ? ENTRIES_MAX : ENTRIES_MAX / 2;
-        // A conviction always gets its entry, or it would never end.
+        // A quarantine can end only through its entry, so it gets an entry even if the list is full.
         if (!entries.containsKey(subject) && entries.size() >= max && !dropOneFree(entries) && stage == Stage.RUNNING)
             return;
         entries.put(

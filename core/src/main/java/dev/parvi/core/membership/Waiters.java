@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Callers that wait for the same condition, oldest first. Not thread-safe. */
 final class Waiters {
-    /** Longer than a takeover takes, and short enough for a request to be sent again. */
+    /** The longest wait. A takeover takes less, and after this time a failed request can still be sent again. */
     private static final long WAIT_MILLIS_MAX = 5_000;
 
     private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
@@ -16,7 +16,7 @@ final class Waiters {
         waiting.addLast(new Waiter(result, ++added, uptime));
     }
 
-    /** Returns the number of callers so far, which marks those that are waiting now. */
+    /** Returns a mark for {@link #completeUpTo} that covers all callers so far, and no later caller. */
     long mark() {
         return added;
     }

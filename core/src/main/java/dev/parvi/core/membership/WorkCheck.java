@@ -12,15 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long a node takes for a piece of work that is the same on all nodes. It needs what a command needs: a thread, room in the audit log, and
- * reads and writes of the store. It runs no code of users and waits for no entity, so neither can make a node look sick.
+ * Measures how long a node takes for a piece of work that is the same on all nodes. The work needs what a command needs: a thread, room in the audit
+ * log, and reads and writes of the store. It runs no code of users and waits for no entity, so a hot or failing entity cannot get its node evicted.
  *
- * <p>The check uses the store only while there is a doubt, so a healthy cluster writes nothing for it. Time is counted in rounds, so a pause of the
- * process does not count. Not thread-safe, except for {@link #run}.
+ * <p>The check uses the store only while this node's appends and loads fail or hang, or some node is slow or stuck. A healthy cluster therefore
+ * writes nothing for it. Time is counted in rounds, so a pause of the process does not count. Not thread-safe, except for {@link #run}.
  */
 public final class WorkCheck {
     private static final int ROUNDS_BETWEEN = 4;
-    /** Nodes share these logs, so that lost nodes leave no logs behind. Each write goes to the next log, so that no node depends on one range of a ring. */
+    /**
+     * The number of logs that the check writes to. All nodes share them, so that a lost node leaves no log behind. Each write goes to the next log,
+     * so that the result does not depend on one range of a Cassandra ring.
+     */
     private static final int LOGS = 64;
 
     private static final int ERASED_EVERY = 16;
@@ -60,7 +63,7 @@ public final class WorkCheck {
     /**
      * The appends and loads of a node: those that have ended since its start, and those that are under way.
      *
-     * @param queries the answered ones. They keep a node busy, but do not show that the store works
+     * @param queries the answered queries. They keep a node busy, but do not show that the store works
      */
     public record Totals(long completed, long failed, long pending, long queries) {}
 
@@ -94,7 +97,10 @@ public final class WorkCheck {
                 perSecond);
     }
 
-    /** If less has been completed than was pending, some of it has waited for the whole time between two counts. */
+    /**
+     * Compares the totals with the previous count. If fewer appends and loads have completed than were pending at both counts, some have waited all
+     * that time, which raises a doubt.
+     */
     private void count() {
         var before = totals;
         totals = node.totals();
@@ -141,13 +147,14 @@ public final class WorkCheck {
         private void requireRoomInLog() {
             threadAt = rounds;
             obstacle = Cause.BLOCKED_LOG;
-            // A log that is only slower than the requests paces them.
+            // A log that is full but still moves only slows requests down. So the check fails only if the log is
+            // stalled too.
             if (!node.hasRoomInLog() && node.isLogStalled())
                 throw new IllegalStateException("the audit log has no room");
             obstacle = Cause.SLOW_STORE;
         }
 
-        /** An append that another node has overtaken counts too: the store has answered it. */
+        /** An append that loses against another node's append counts as a success, because the store has answered it. */
         private CompletableFuture<Void> write() {
             var log = DataKind.WORK_CHECKS.logOf(
                     Integer.toString(Math.floorMod(self.getId() + writes.getAndIncrement(), LOGS)));

@@ -6,7 +6,7 @@ import dev.parvi.protobuf.Eviction.Cause;
  * What the {@link WorkCheck} of a node has found.
  *
  * @param lagMillis how long its work takes, or for how long it has not succeeded
- * @param obstacle what that time is spent on
+ * @param obstacle what the work spends that time waiting for
  * @param hasWritten whether its last check has written to the store
  * @param hasFailedLately whether any of its appends or loads has failed in the last seconds
  * @param isLogStalled whether lines of its log wait, although there may be room for more

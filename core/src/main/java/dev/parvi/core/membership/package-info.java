@@ -3,16 +3,20 @@
  *
  * <h2>The roster</h2>
  *
- * <p>The log {@code .members} lists the nodes that may write. Each change is a conditional append, so all nodes agree on it. A node adds itself if its
- * cluster has a listed member. The members remove the nodes that their cluster has lost, and the store refuses the writes of a removed node.
+ * <p>The log {@code .members} lists the nodes that may write. Each change is a conditional append, so all nodes agree on the list. A node adds itself
+ * if another node of its Pekko cluster is already listed. The members remove the nodes that their cluster has lost, and the store refuses the writes
+ * of a removed node.
  *
- * <p>A process whose cluster has no listed member <i>challenges</i> the roster. Members read the roster twice a second, and answer with another append.
- * If none does within three seconds, the challenger takes the place of all. A store therefore has one living cluster.
+ * <p>If no node of its cluster is listed, a process <i>challenges</i> the roster: it appends a roster with a flag. Members read the roster twice a
+ * second, and answer a challenge with another append. If no member answers within three seconds, the challenger replaces all members. A store
+ * therefore has only one living cluster.
  *
- * <p>The same challenge shows a new node where its cluster is. A clone of the store lists the same members, but they never see a challenge there. In
- * the other direction, the entry of a node proves to the members that it uses their store, because its id is new with each start.
+ * <p>A new node also uses a challenge to find its cluster: if the challenge is answered, the listed members use the same store as the node. A clone
+ * of the store lists the same members, but they never read the clone, so a challenge there stays unanswered. In the other direction, a node's id is
+ * new with each start, so its entry proves to the members that the node uses their store.
  *
- * <p>A switchover <i>seals</i> the old store: it removes all members and names a successor. After their leases, no node may write or answer, and none is admitted.
+ * <p>A switchover <i>seals</i> the old store: it removes all members and names a successor. When the leases of these members have ended, no node may
+ * write or answer, and no node is admitted.
  *
  * <h2>Failure detection</h2>
  *
@@ -21,66 +25,91 @@
  *
  * <p><b>File locks.</b> On one machine, the operating system releases the lock of a node when its process ends.
  *
- * <p><b>Ports.</b> While an answer is overdue, a node opens connections to the cluster port, which the kernel accepts even for a paused process. A
- * refusal suggests that the process has ended, unless its reports still arrive, and silence that the machine is lost.
+ * <p><b>Ports.</b> While an answer is overdue, a node opens connections to the cluster port of its peer. The kernel accepts them even for a paused
+ * process. A refusal therefore suggests that the process has ended, unless its reports still arrive. Silence suggests that the machine is lost.
  *
- * <p><b>Links.</b> A link fails while its probes take longer than {@code acceptable-pause}, and is broken when that has used up its {@code
- * Allowance}. Heartbeats that are all late by the same time would look healthy. But a shard coordinator allocates nothing until all nodes have
- * confirmed its last change in time, and a smaller quorum could give an entity two owners.
+ * <p><b>Links.</b> A link fails while its probes take longer than {@code acceptable-pause}, and is broken when these failures have used up its
+ * {@code Allowance}. Probes measure the round trip, whereas heartbeats that are all late by the same time look healthy. A slow node cannot be
+ * tolerated, because a shard coordinator allocates no shard until all nodes have confirmed its last change in time. Meanwhile, requests for the
+ * entities of a new shard wait. The coordinator cannot settle for fewer confirmations, because an entity could then get two owners.
  *
- * <p><b>Work.</b> A node reports that it is <i>stuck</i> while its {@code WorkCheck} or its reads of the roster fail or take too long. The others then
- * run the check too, and count that time only while they do much better ({@code OwnWork}). The times of real commands would not do: they depend on the
- * entity, on its code and on the load, and an idle node has none.
+ * <p><b>Work.</b> A node reports that it is <i>stuck</i> while its {@code WorkCheck} or its reads of the roster fail or take too long. The other
+ * nodes then run the check too, and count the time against the stuck node only while they do much better ({@code OwnWork}). A fault that affects all
+ * nodes, such as a slow or read-only store, therefore removes none. The durations of real commands cannot replace the check: they depend on the
+ * entity, on its code and on the load, and an idle node has no commands.
  *
- * <p>A node sends a probe and its report to three neighbours in each round, and to the others in turn. While any node has a suspicion, all send to all.
+ * <p>One such comparison can go wrong. A node notices that its log is blocked only when the pipe is full, which takes a quiet node longer. If the log
+ * collectors of all nodes stop, a quiet node may therefore evict a node that has far more requests.
+ *
+ * <p>In each round, a node sends a probe and its report to three neighbours, and to a few of the other nodes in turn. While any node suspects a
+ * fault, all nodes send to all.
  *
  * <h3>Starts</h3>
  *
- * <p>With little processor time, a node that has just joined can be silent for seconds, and would be so after each restart. Until a new member reports
- * that it has started, but for 30 seconds at most, its links therefore cannot break. File locks and ports still count. The price is that no shard is
- * allocated while that member is silent. Before a node joins at all, it passes its {@code Probation}.
+ * <p>With little processor time, a node that has just joined can be silent for seconds. An eviction would not help, because the node would be as slow
+ * after each restart. The links of a new member therefore cannot break until it reports that it has started, or 30 seconds have passed. File locks
+ * and ports still count. The price is that no shard is allocated while that member is silent. Before a node joins at all, it must pass its
+ * {@code Probation}.
  *
  * <h3>Pekko's resolver</h3>
  *
- * <p>The split-brain resolver removes both ends of a broken link, and every node outside a majority. A node that resumes after a pause also looks like
- * one with a broken link, until all observers have heard from it. The resolver therefore acts only where the store cannot decide.
+ * <p>The split-brain resolver removes both ends of a broken link, and every node outside a majority. That is more than necessary. It would also
+ * remove a node that resumes after a pause, because that node seems to have broken links until all observers have heard from it. The resolver may
+ * therefore act only if the nodes cannot decide through the store.
  *
  * <p>A wrong removal costs time, not data: the store refuses the writes of a removed node. {@code StayingUpTest} simulates all of this.
  *
  * <h2>Evictions</h2>
  *
- * <p>Nodes send each other reports of whom they miss. {@code Judgement} is a pure function from such reports to the nodes that must go. A node appends
- * that <i>eviction</i> to the roster, so two nodes cannot evict each other, and a node without the store evicts nobody. All nodes then remove the
- * evicted one from their cluster, and from the roster as any lost node. A node that a majority finds gone is removed at once, and recorded afterwards.
+ * <p>Nodes send each other reports of the peers that they miss. {@code Judgement} is a pure function from such reports to the nodes that must go. A
+ * node appends this <i>eviction</i> to the roster. Appends are conditional, so two nodes cannot evict each other, and a node without the store can
+ * evict no node. All nodes then remove the evicted node from their cluster, and afterwards from the roster, like any lost node. There is one
+ * shortcut: if a majority finds that a node is gone, it is removed from the cluster at once, and the eviction is recorded afterwards.
  *
- * <p>A node cannot tell whether those from which it has no report are lost, or are the healthy side. If their reports could change the result, it opens
- * a <i>roll call</i>: it stores the reports that it has. Each node that reads them adds the reports that it has, if they change the result. One node
- * thus answers for its whole side, and most never write. After three seconds without an answer, a survivor appends the eviction.
+ * <p>If a node has no reports from some peers, they may be lost, or they may be the healthy side of a partition. If their reports could change the
+ * result, the node opens a <i>roll call</i>: it stores the reports that it has in the roster. Each node that reads them adds its own collection of
+ * reports, if that changes the result. One node thus answers for its whole side, and most nodes never write. After three seconds without an answer, a
+ * node that is not to be evicted appends the eviction.
  *
- * <p>Any number of survivors may remain. That is safe because a lease needs the promises of all members, including the last survivor.
+ * <p>The survivors need not be a majority: even a single node may remain. That is safe because a lease needs the promises of all members. An evicted
+ * majority therefore cannot keep its leases without the last survivor.
  *
  * <h2>Quarantines</h2>
  *
- * <p>Code that has ended one node would end the next, because its command is repeated there. So a node enters code as a <i>suspect</i> while that code
- * fills its heap or does not return, and withdraws the entry when the code returns. An entry whose node is no member any more is a quarantine. No node
- * needs to append anything for that, and no node loads an entity before it has read the removal, and with it the entry.
+ * <p>Code that has ended one node would end the next, because its command is repeated there. So a node enters code in the roster as a <i>suspect</i>
+ * while that code fills its heap or does not return, and withdraws the entry when the code returns. If the node is lost meanwhile, the entry remains,
+ * and an entry whose node is no longer a member counts as a quarantine. No further append is needed for that. A node loads no entity before it has
+ * read the removal of the lost node, and the same roster contains the entry.
  *
- * <p>Each member counts the pause from its first read of the quarantine. The first one whose count is over appends the end.
+ * <p>Each member counts the length of a quarantine from its own first read of it. The first member whose time is over appends the end.
+ *
+ * <p>Code must be noticed and recorded while it runs. So code that ends the JVM at once, allocates on threads of its own, or fills the heap over many
+ * calls is not quarantined. A node also cannot record a suspect while the store is unavailable.
  *
  * <h2>Answers</h2>
  *
- * <p>An answer is current if the node was still listed at some moment after the request began, and after its events were stored. This is because a
- * node loads no entity while the roster lists a node that its cluster has lost. A read of the roster shows such a moment without any clock.
+ * <p>No node loads an entity while the roster still lists a node that its cluster has lost. As long as a node is listed, no other node can therefore
+ * have taken over its entities. So an answer is current if its node was still listed at some moment after the request began and its events were
+ * stored. A read of the roster proves such a moment without any clock.
  *
- * <p>A lease saves this read. A node holds it while no other node can have removed it:
+ * <p>A <i>lease</i> saves this read. A node holds a lease while no other node can have removed it, which takes two conditions:
  *
  * <ul>
- *   <li>Every other node has promised, less than a second ago, not to remove it for a little longer than that.
- *   <li>The roster was not challenged less than 2.5 seconds ago. This also covers a node that was added since, because a node removes none that it
- *       has known for less than three seconds.
+ *   <li>Every other node has promised not to remove it. A promise counts for one second, and its giver keeps it a little longer.
+ *   <li>Less than 2.5 seconds ago, the node has found itself in a roster without a challenge. A challenger must wait three seconds, so none can have
+ *       replaced it since. Nor can a node that was added since, because a node removes no member that it has known for less than three seconds.
  * </ul>
  *
- * <p>A node asks for no promises while it has no requests and the store answers. While the store does not answer, the promises suffice if they come from so many nodes that too few are left to found another cluster.
+ * <p>A node asks for no promises while it has no requests and the store answers. While the store does not answer, the second condition cannot be met.
+ * The promises alone then suffice, if they come from so many nodes that the remaining nodes are too few to found another cluster ({@code Quorums}).
+ *
+ * <p>Answers under a lease are current only on these conditions:
+ *
+ * <ul>
+ *   <li>The monotonic clocks of two nodes differ in speed by less than a tenth.
+ *   <li>While a machine is suspended, either its monotonic clock or its time of day keeps running.
+ *   <li>While the store is unavailable, no more nodes run than {@code parvi.node.formation} specifies, and no import is started.
+ * </ul>
  */
 @NullMarked
 package dev.parvi.core.membership;

@@ -109,7 +109,7 @@ public final class NodeMembership extends MembershipThread {
     }
 
     @Override
-    public Pauses pauses() {
+    public Pauses quarantineLengths() {
         return pauses;
     }
 

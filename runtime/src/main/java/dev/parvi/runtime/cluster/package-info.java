@@ -25,6 +25,14 @@
  *       ({@code NewcomerCheck}). This stops a node that has followed its roster to the address of a lost member that another cluster has reused.
  * </ul>
  *
+ * <p>A cluster that uses another store is <i>foreign</i>. If a starting node finds a foreign cluster, but a majority of the contact points is in no
+ * cluster, that majority founds its own cluster. Without such a majority, or if the foreign cluster is in its data folder, the node never becomes
+ * ready, and exits with code 4 after {@code formation.give-up-after}. The same happens if the nodes that it needs for a majority use other stores.
+ *
+ * <p>These rules cannot recognize a wrong store URL that a majority of the nodes shares: these nodes form a separate cluster on the wrong store. If
+ * {@code formation.required-contact-points} is lowered, that many nodes suffice. The rules also apply to {@code pekko.cluster.seed-nodes}, except
+ * that the first seed node does not wait for a majority ({@code SeedNodes}).
+ *
  * <h2>A rolling update spans one release</h2>
  *
  * <p>{@code OldReleases} compares the numbers that members announce. A new node checks the members before it serves, and members check each node

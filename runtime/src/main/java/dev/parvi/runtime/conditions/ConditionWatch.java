@@ -166,7 +166,7 @@ public final class ConditionWatch implements ConditionSource {
                 : ClusterSizeSettings.from(node.system().settings().config()).nodes();
         var cases = new ArrayList<>(
                 new ClusterConditions(inStore.id(), expected).of(inStore.view(), roster, Instant.now()));
-        cases.addAll(ClusterConditions.ofCode(roster, inStore.pauses()));
+        cases.addAll(ClusterConditions.ofCode(roster, inStore.quarantineLengths()));
         return cases;
     }
 
