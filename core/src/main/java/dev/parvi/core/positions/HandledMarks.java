@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells a consumer whose key has expired whether its command was executed. Before the outcome of a consumer's command is removed, its event must be
+ * Decides whether a consumer's command was executed, if its key has expired. Before the outcome of a consumer's command is removed, its event must be
  * handled, and a mark says so. A later delivery of a marked event sends nothing. Without a mark, the consumer is only late: no outcome of its
  * command was removed, so it may send it with a later time.
  */
@@ -52,7 +52,7 @@ public final class HandledMarks {
         return read(logs, event).thenApply(mark -> covers(mark.message(), event.revision(), 0));
     }
 
-    /** Tells whether a consumer is done. */
+    /** Returns whether a consumer is done. */
     public interface Senders {
         /** Fails with {@link Withheld} unless the event and all before it are handled, and the entity has no timers for times up to this one. */
         CompletableFuture<Void> requireFinished(Origin.Event event, long timeMillis);

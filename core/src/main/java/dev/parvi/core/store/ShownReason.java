@@ -12,7 +12,7 @@ public final class ShownReason extends RuntimeException {
         super(reason, cause, false, false);
     }
 
-    /** Returns the refusal of a store with this reason. */
+    /** Returns the failure with which a store refuses a request. Clients may be shown this reason, unlike the text of the cause. */
     public static NotServing refusal(String reason, Throwable cause) {
         return new NotServing(reason, new ShownReason(reason, cause));
     }

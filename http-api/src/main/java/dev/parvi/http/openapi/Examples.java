@@ -42,7 +42,7 @@ final class Examples {
     }
 
     private Object of(Descriptor message, List<String> without, Deque<Descriptor> outer) {
-        if (WellKnown.is(message)) return WellKnown.example(message);
+        if (WellKnownTypes.is(message)) return WellKnownTypes.example(message);
         outer.push(message);
         var example = new JsonObject();
         for (var field : message.getFields()) {
@@ -57,7 +57,7 @@ final class Examples {
     private void add(FieldDescriptor field, JsonObject example, Deque<Descriptor> outer) {
         var value = field.isMapField() ? field.getMessageType().findFieldByNumber(2) : field;
         var isTooMuch = value.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                && (WellKnown.isAny(value.getMessageType())
+                && (WellKnownTypes.isAny(value.getMessageType())
                         || outer.contains(value.getMessageType())
                         || outer.size() == DEPTH_MAX);
         var name = field.getJsonName();

@@ -259,13 +259,13 @@ final class RequestParameters {
     /** Returns whether the field is a single value in text form, or a list of such values. */
     private static boolean isParameter(FieldDescriptor field) {
         if (field.isMapField()) return false;
-        return field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || WellKnown.isText(field.getMessageType());
+        return field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || WellKnownTypes.isText(field.getMessageType());
     }
 
     private static boolean hasFields(FieldDescriptor field) {
         return !field.isRepeated()
                 && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                && !WellKnown.is(field.getMessageType());
+                && !WellKnownTypes.is(field.getMessageType());
     }
 
     /** Returns whether the message contains a field, at any depth, that cannot be a query parameter. */

@@ -64,8 +64,8 @@ final class Schemas {
 
     /** Returns a reference to the message's component, or the schema itself for a well-known type. */
     JsonObject of(Descriptor message) {
-        return WellKnown.is(message)
-                ? WellKnown.schema(message)
+        return WellKnownTypes.is(message)
+                ? WellKnownTypes.schema(message)
                 : components.schema(message.getFullName() + suffix, () -> component(message));
     }
 

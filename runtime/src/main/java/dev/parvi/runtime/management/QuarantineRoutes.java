@@ -36,7 +36,8 @@ public final class QuarantineRoutes {
                         json,
                         suspect,
                         true,
-                        SuspectText.quarantined(suspect, inStore.quarantineLengths().of(suspect)));
+                        SuspectText.quarantined(
+                                suspect, inStore.quarantineLengths().of(suspect)));
             for (var suspect : roster.runningSuspects()) write(json, suspect, false, SuspectText.running(suspect));
             json.writeEndArray();
         });

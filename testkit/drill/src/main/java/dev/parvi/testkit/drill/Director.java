@@ -286,7 +286,7 @@ final class Director {
         nodeOf(Fault::kill, fault).or(() -> nodeOf(Fault::terminate, fault)).ifPresent(down::add);
         var exhausted = nodeOf(Fault::exhaustHeap, fault);
         exhausted.ifPresent(down::add);
-        if (endsAll(fault)) down.addAll(names);
+        if (stopsAllNodes(fault)) down.addAll(names);
         var begun = System.nanoTime();
         try {
             cluster.apply(fault);
@@ -308,7 +308,7 @@ final class Director {
     }
 
     /** A power loss ends all nodes. So does the repair of a failed disk, because it is mounted again. */
-    private boolean endsAll(Fault fault) {
+    private boolean stopsAllNodes(Fault fault) {
         return fault.equals(Fault.losePower()) || fault.equals(Fault.mendDisk()) && hasFailedDisk;
     }
 

@@ -31,7 +31,7 @@ final class CqlSnapshots implements SnapshotTable {
         if (found.isEmpty() && !setting.isEmpty())
             throw new UnusableStore("parvi.pekko-journal.snapshot-table is " + setting
                     + ", which is no table of snapshots that this user may read");
-        // Of two tables, the application uses only one.
+        // If both usual tables exist, it is not known which of them the application uses, so neither is read.
         this.name = found.size() == 1 ? found.get(0) : null;
         var select = "SELECT * FROM " + name + " WHERE persistence_id = ? AND sequence_nr ";
         this.oldest = name == null ? null : session.prepare(select + ">= ? ORDER BY sequence_nr ASC LIMIT 1");

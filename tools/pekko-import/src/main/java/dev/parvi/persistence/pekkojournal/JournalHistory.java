@@ -136,7 +136,7 @@ final class JournalHistory {
     Survey survey(long sequenceNr) {
         var surveyor = new Surveyor(sequenceNr);
         if (hasEvents()) replay(first - 1, false, surveyor);
-        // Only the size says in which partition the events after a mark begin.
+        // After a deletion, the first partition is computed from the configured size. A wrong size would skip events.
         if (deletedTo > 0 && surveyor.last > 0 && (surveyor.last - 1) / settings.partitionSize() != highest.number())
             throw new NotImported("number " + surveyor.last + " of the journal's " + persistenceId()
                     + " is in partition " + highest.number()

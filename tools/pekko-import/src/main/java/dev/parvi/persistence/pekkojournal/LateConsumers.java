@@ -18,7 +18,7 @@ final class LateConsumers {
     static Optional<String> firstOf(DeliveryStore store, String type) {
         var consumers = StoreRetries.get(() -> store.consumersOf(type));
         var end = StoreRetries.get(() -> ImportMarks.endOfLast(store, type));
-        // An unfinished import has made this check before its first event.
+        // An import makes this check before it stores its first event. So an import that is resumed has passed it.
         if (consumers.isEmpty() || end.isEmpty() && StoreRetries.get(() -> new Positions(store).isImported(type)))
             return Optional.empty();
         StoreRetries.get(store::awaitFeed);

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Describes the well-known types of protobuf that have a special JSON form, such as {@code Timestamp}. */
-final class WellKnown {
+final class WellKnownTypes {
     private static final Map<String, Form> FORMS = Map.of(
             "google.protobuf.Timestamp",
             new Form(() -> text().put("format", "date-time"), "2026-01-02T03:04:05Z"),
             "google.protobuf.Duration",
             new Form(() -> text().put("pattern", "^-?[0-9]+(\\.[0-9]{1,9})?s$"), "1.500s"),
             "google.protobuf.FieldMask",
-            new Form(WellKnown::text, "name"),
+            new Form(WellKnownTypes::text, "name"),
             "google.protobuf.Struct",
             new Form(() -> new JsonObject().put("type", "object"), new JsonObject().put("name", "value")),
             "google.protobuf.Value",
@@ -23,9 +23,9 @@ final class WellKnown {
             "google.protobuf.ListValue",
             new Form(() -> new JsonObject().put("type", "array").put("items", new JsonObject()), List.of("value")),
             "google.protobuf.Any",
-            new Form(WellKnown::any, new JsonObject()));
+            new Form(WellKnownTypes::any, new JsonObject()));
 
-    private WellKnown() {}
+    private WellKnownTypes() {}
 
     /** Returns whether the message has a special JSON form. */
     static boolean is(Descriptor message) {
