@@ -80,7 +80,8 @@ final class ClusterBench implements Callable<Integer> {
             } finally {
                 nodes.forEach(MeasuredNode::close);
             }
-            if (json != null) Files.writeString(json, report.toJson());
+            System.out.print(report.table());
+if (json != null) Files.writeString(json, report.toJson());
             return 0;
         } finally {
             Bench.delete(folder);

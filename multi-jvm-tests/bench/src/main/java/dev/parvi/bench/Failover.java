@@ -33,7 +33,7 @@ record Failover(AccountCluster cluster, int accounts) {
                 }
             }
         }
-        report.ranges().forEach(System.out::println);
+        System.out.print(report.table());
     }
 
     private Measurement run(String name) {

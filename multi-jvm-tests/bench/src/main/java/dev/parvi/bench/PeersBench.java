@@ -70,7 +70,7 @@ final class PeersBench implements Callable<Integer> {
                 peer.warmUp(Duration.ofSeconds(seconds));
             }
             for (var turn = 1; turn <= turns; turn++) measure(peers, turn);
-            System.out.print(PeersChart.draw(peers, connections));
+            System.out.print(report(peers).table());
             if (json != null) Files.writeString(json, report(peers).toJson());
             return 0;
         } finally {

@@ -21,30 +21,25 @@ final class Report {
         return List.copyOf(measurements);
     }
 
-    /** Returns a line for each name, in alphabetical order, with the lowest and the highest value of each figure. */
-    List<String> ranges() {
-        var byName = measurements.stream()
-                .collect(Collectors.groupingBy(Measurement::name, TreeMap::new, Collectors.toList()));
-        return byName.values().stream()
-                .map(same -> String.format(Locale.ROOT, "%-26s", same.get(0).name())
-                        + same.get(0).figures().keySet().stream()
-                                .map(figure -> String.format(
-                                        Locale.ROOT,
-                                        "%14s %s",
-                                        range(same.get(0).name(), figure),
-                                        figure))
-                                .collect(Collectors.joining()))
-                .toList();
+    /** Returns a table in Markdown, with a row for each name and a column for each figure. Repeated measurements are shown as a range. */
+    String table() {
+        var figures = measurements.stream().flatMap(each -> each.figures().keySet().stream()).distinct().toList();
+        var table = new StringBuilder("| | " + String.join(" | ", figures) + " |\n|---|" + "--:|".repeat(figures.size()) + "\n");
+        for (var name : measurements.stream().map(Measurement::name).distinct().toList())
+            table.append(figures.stream()
+                    .map(figure -> range(name, figure))
+                    .collect(Collectors.joining(" | ", "| " + name + " | ", " |\n")));
+        return table.toString();
     }
 
-    /** Returns the lowest and the highest value, or an empty string if nothing of this name was measured. */
-    String range(String name, String figure) {
+    /** Returns the lowest and the highest value, or an empty string if this figure was not measured. */
+    private String range(String name, String figure) {
         var values = measurements.stream()
-                .filter(each -> each.name().equals(name))
+                .filter(each -> each.name().equals(name) && each.figures().containsKey(figure))
                 .mapToDouble(each -> each.figure(figure))
                 .summaryStatistics();
         if (values.getCount() == 0) return "";
-        var format = values.getMax() >= 100 || values.getMax() == 0 ? "%,.0f" : "%.1f";
+        var format = values.getMax() >= 100 || values.getMax() == 0 ? "%,.0f" : values.getMax() >= 1 ? "%.1f" : "%.2f";
         return DoubleStream.of(values.getMin(), values.getMax())
                 .mapToObj(value -> String.format(Locale.ROOT, format, value))
                 .distinct()

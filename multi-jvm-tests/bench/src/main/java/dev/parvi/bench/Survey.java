@@ -240,11 +240,12 @@ final class Survey implements Callable<Integer> {
         var report = new Report();
         try (var node = MeasuredNode.start(folder.resolve("memory"), List.of())) {
             node.awaitAnswer("GET", "/account/first", "");
-            System.out.println(report.add(new Memory(node, 20 * keys).run()));
+            report.add(new Memory(node, 20 * keys).run());
         }
         var cold = new ColdActivation(folder, Math.max(2, keys / 50));
-        System.out.println(report.add(cold.withSnapshots()));
-        System.out.println(report.add(cold.withoutSnapshots()));
+        report.add(cold.withSnapshots());
+report.add(cold.withoutSnapshots());
+System.out.print(report.table());
     }
 
     private void stopNodes() {

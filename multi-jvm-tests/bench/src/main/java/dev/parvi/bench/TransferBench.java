@@ -111,12 +111,13 @@ final class TransferBench implements Callable<Integer> {
                         bank.name() + " c=" + clients,
                         () -> bank.measure(clients, Duration.ofMillis(500), Duration.ofSeconds(seconds)));
         rounds.run(turns);
-        rounds.medians().forEach(medians -> System.out.println(report.add(medians)));
+        for (var medians : rounds.medians()) report.add(medians);
+        System.out.print(report.table());
         for (var clients : numbers)
             for (var other : banks.stream().skip(1).toList()) {
                 var first = banks.get(0).name() + " c=" + clients;
-                System.out.println(first + " has " + rounds.ratio(first, other.name() + " c=" + clients, "per s")
-                        + " of the rate of " + other.name());
+                var ratio = rounds.ratio(first, other.name() + " c=" + clients, "per s");
+                System.out.println("| rate of " + first + ", relative to " + other.name() + " | " + ratio + " |");
             }
         rounds.requireNoFailure();
     }
