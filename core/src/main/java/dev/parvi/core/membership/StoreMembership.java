@@ -32,8 +32,8 @@ public final class StoreMembership implements Ownership {
     private static final int AWAY_ROUNDS = 3;
 
     /**
-     * How long a challenge stays open in two cases. An import keeps the store busy, so answers may be slow, and {@link #findLiving} must not miss
-     * slow members. No client waits in either case, so the longer time does no harm.
+     * How long a challenge stays open if the challenger or the roster belongs to an import, or during {@link #findLiving}. An import keeps the store
+     * busy, so answers may be slow, and findLiving must not miss slow members. No client waits in either case.
      */
     private static final long LONG_CHALLENGE_MILLIS = 10_000;
 

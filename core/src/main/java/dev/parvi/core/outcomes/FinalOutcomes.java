@@ -317,8 +317,7 @@ final class FinalOutcomes<P> {
                 sequencer.answer(pending, outcome, 0);
                 return true;
             }
-            // The earlier events of this round may still become void. A final outcome must not depend on such events,
-            // so the command waits for the next round.
+            // This outcome was decided on a state that includes the earlier events of this round. They are not stored yet, and may never be. A final outcome must not depend on them, so the command waits for the next round.
             if (!events.isEmpty()) return false;
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())

@@ -92,7 +92,9 @@ final class CallJournal {
     private int commands;
     private volatile long nowMillis;
 
-    /** The number of calls that the code has repeated or added. */
+    /**
+     * The number of calls that the code has repeated or added, not counting markers.
+     */
     private int madeCalls;
 
     /** How far the turn has got. It only moves forward, and may skip stages. */

@@ -192,7 +192,7 @@ final class Compensations {
         var now = made.get(call.getPlace());
         var kept = Math.max(
                 earlier == null ? 0 : earlier.position.explicitAfter, now == null ? 0 : now.position.explicitBefore);
-        // A call without with_undo does not say whether the last compensation was an undo.
+        // The count in registered includes the call's own undo. If the journal has not recorded with_undo, the call is assumed to have had an undo exactly if it has one now.
         var hasUndo = call.hasWithUndo() ? call.getWithUndo() : now != null && now.hasUndo;
         return call.getRegistered() - (hasUndo ? 1 : 0) - kept;
     }

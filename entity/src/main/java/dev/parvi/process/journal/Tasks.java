@@ -138,7 +138,7 @@ public final class Tasks {
                 .toList();
     }
 
-    /** Tells a step from another one that has its place after a failover of the database. */
+    /** After a failover of the database, another step can have the same place in the journal. This distinguishes the two. */
     public static ByteString identityOf(ProcessCall step) {
         return step.getDigest()
                 .concat(ByteString.copyFromUtf8(

@@ -116,7 +116,7 @@ final class Http2Layer {
                 new $colon$colon<>(limit, own.settings().toList()));
     }
 
-    /** Tells all clients to send their next calls elsewhere. */
+    /** Asks all clients to send their next calls elsewhere. */
     void goAway() {
         isLeaving = true;
         all.forEach(Served::goAway);

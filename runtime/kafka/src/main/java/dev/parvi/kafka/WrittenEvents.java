@@ -102,8 +102,8 @@ final class WrittenEvents implements AutoCloseable {
     }
 
     /**
-     * Moves the ends to those of the topic if that was not done for a while, because other workers write to the same partitions. The worker must
-     * not have an open transaction.
+     * Moves {@link #ends} to the topic's end offsets, at most once a minute. The next session reads the topic from the stored offsets, and would
+     * otherwise have to read all that other workers have written since this worker's last record. The worker must not have an open transaction.
      */
     synchronized void advance() {
         if (System.nanoTime() - advancedNanos < ADVANCED_EVERY.toNanos()) return;

@@ -194,7 +194,7 @@ public final class Consumers {
                         .toList());
     }
 
-    /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
+    /** Notifies the workers, wherever they run, that an entity of this node has stored an event. Thread-safe and quick. */
     public void onStored(String type, String entity, long revision, EventRecord event) {
         if (!turns.sendsHintsFor(type)) hints.onStored(type, new Logs.Entry(entity, revision, event));
     }

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 
 /**
- * Tells workers that entities of this node have stored events for them. The more events there are, the more of them share one hint. If
+ * Notifies workers that entities of this node have stored events for them. The more events there are, the more of them share one hint. If
  * the feed is delayed, a hint names their entities and revisions and carries small events, so that the worker can deliver them early.
  */
 final class Hints implements AutoCloseable {

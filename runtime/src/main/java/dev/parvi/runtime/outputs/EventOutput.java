@@ -62,7 +62,7 @@ public abstract class EventOutput<E extends Message> extends EventConsumer<E> {
         send(Expiry.getDescriptor().getFullName(), null, context);
     }
 
-    /** Tells the receiver that it lacks events of the entity. */
+    /** Notifies the receiver that it lacks events of the entity. */
     @Override
     protected void startedFromState(EventContext context) {
         send(EventsRemoved.getDescriptor().getFullName(), format.empty(), context);

@@ -89,7 +89,10 @@ public final class RestoreWatch implements AutoCloseable {
         return appends;
     }
 
-    /** Passes the role of each later generation to the listener, after the entities that load have it. */
+    /**
+     * Calls the listener with the store's role whenever this node adopts a later generation. Entities that load from then on already get the new
+     * generation.
+     */
     public void onGeneration(Consumer<StoreRole> listener) {
         listeners.add(listener);
     }

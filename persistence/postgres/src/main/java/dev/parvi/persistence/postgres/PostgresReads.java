@@ -63,7 +63,10 @@ final class PostgresReads extends SqlReads {
                 .toList();
     }
 
-    /** Reads a short range of small events in one round trip. Returns none unless it has all, because only a replay can say why. */
+    /**
+     * Reads a short range of small events in one round trip. Returns an empty list if the range is too long, or an event is missing, large or damaged.
+     * The caller then uses {@link #replay}, which handles these cases.
+     */
     List<StoredEvent> allOf(String entity, long first, long count) throws SQLException {
         if (count > FETCH_SIZE) return List.of();
         findRange.setString(1, entity);

@@ -43,7 +43,9 @@ final class ServedModule {
                         + ". Start parvi dev in the folder of one of them. It also serves the modules that this one depends on.");
     }
 
-    /** Only Gradle can list its projects, and it needs seconds for that. */
+    /**
+     * Returns the folder and all folders below it that may be Gradle projects. Asking Gradle for the exact list would take seconds.
+     */
     private static List<Path> subfolders(Path folder) throws IOException {
         var all = new ArrayList<>(List.of(folder));
         try (var children = Files.list(folder)) {

@@ -183,8 +183,8 @@ public final class Feed {
     }
 
     /**
-     * Returns the read of the epoch on which a page is based. Most readers use the node's cached read, which can only delay their events. The
-     * cached read is never older than the last read of {@link #awaitStored}, and a search for announcements is shared for equally long.
+     * Returns the epoch numbers on which a page is based. Most readers use the node's cached numbers. If those are outdated, fewer epochs count as
+     * closed, so events are only delayed. {@link #awaitStored} updates the cache, so a later page sees the epochs that it has seen closed.
      *
      * <p>A cursor may already be inside an epoch that the cached read still shows as open. Its reader would then stop in the middle of that epoch,
      * so the epoch is read anew. It is also read anew for an empty cursor.

@@ -76,8 +76,7 @@ public final class RingWalk {
                     var read =
                             cql.findPartitions(start, end, max - found.size()).setRoutingToken(new Murmur3Token(end));
                     return requests.sendForAll(read).thenApply(rows -> {
-                        // A change of the ring may have split the range meanwhile. The rows are then dropped, and the
-                        // shorter range is read.
+                        // The replicas of a read are chosen for its last token. If a change of the ring has split the range meanwhile, they may lack rows of its first part. The rows are then dropped, and the shorter range is read.
                         if (requests.rangeEnd(start + 1) < end) return true;
                         found.addAll(rows);
                         reached.set(end);

@@ -41,7 +41,10 @@ public record TokenMap<V>(NavigableMap<Long, V> byEnd) {
         return new TokenMap<>(byEnd);
     }
 
-    /** No key has the lowest token, so it gets the value of the next one. */
+    /**
+     * Sets the value of the tokens after start, up to end. A start of Long.MIN_VALUE is included in the range, which is harmless because no key has
+     * that token.
+     */
     private static <V> void set(NavigableMap<Long, V> byEnd, long start, long end, V value) {
         if (start == end) return;
         if (start != Long.MIN_VALUE) byEnd.put(start, byEnd.ceilingEntry(start).getValue());
