@@ -103,8 +103,8 @@ final class FinalOutcomes<P> {
     }
 
     /**
-     * Returns whether the cached log may be stale. A removal replaces the last entry of the log after an erasure or expiry of the entity, and when
-     * that entry is old.
+     * Returns whether the cached log may be stale, because a removal may have replaced its last entry. A removal does that in two cases: after an
+     * erasure or expiry of the entity, and when the entry is old.
      */
     private boolean mayHaveChanged() {
         var window = pipeline.version().entity().type().retention().window();
@@ -125,8 +125,8 @@ final class FinalOutcomes<P> {
         var intent = read.last().getEventsList();
         var before = pipeline.version();
         if (intent.isEmpty() || read.last().getRevision() != before.revision()) return true;
-        // An intent of an earlier generation is from before a restore, and is void: its owner cannot append any more,
-        // and events that the restore has lost may have had its revisions.
+        // An intent of an earlier generation is from before a restore, and is void. Its owner cannot append any more.
+        // Also, other events may have taken its revisions before the restore lost them.
         if (intent.get(0).getGeneration() < pipeline.nextGeneration()) return true;
         try {
             for (var event : intent) pipeline.replay(event, pipeline.revision() + 1);
@@ -161,8 +161,8 @@ final class FinalOutcomes<P> {
 
     /**
      * Looks up the keys of the waiting commands, and then decides the commands. All attempts of a command share one look-up, including attempts that
-     * arrive while it runs. If each attempt took its own round, a slow store would answer only attempts that the sender has already given up. A
-     * different command with the same key waits for the next round, which finds the outcome of the first command.
+     * arrive while it runs. If each attempt took its own round, attempts would pile up behind a slow store, and each would be answered only after its
+     * sender has given it up. A different command with the same key waits for the next round, which finds the outcome of the first command.
      */
     private void lookUp() {
         refuseReplaced();
@@ -219,7 +219,8 @@ final class FinalOutcomes<P> {
         var commands = List.copyOf(lookingUp);
         lookingUp.clear();
         var round = new Round();
-        // The task is registered before the decisions, so that it waits only for the events before them.
+        // whenStored waits for all events decided so far. It is called before the decisions of this round, so that
+        // earlierStored does not wait for their events.
         var earlierStored = new CompletableFuture<Void>();
         sequencer.whenStored(() -> earlierStored.complete(null));
         var later = new ArrayList<P>();
@@ -317,7 +318,9 @@ final class FinalOutcomes<P> {
                 sequencer.answer(pending, outcome, 0);
                 return true;
             }
-            // This outcome was decided on a state that includes the earlier events of this round. They are not stored yet, and may never be. A final outcome must not depend on them, so the command waits for the next round.
+            // This outcome depends on the earlier events of this round. Those are appended after the outcome is stored,
+            // and that append can be fenced. The outcome would then be final without them, so the command waits for the
+            // next round.
             if (!events.isEmpty()) return false;
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
@@ -336,16 +339,18 @@ final class FinalOutcomes<P> {
 
         /**
          * Appends the decisions of the round to the log. Returns an empty result if this owner is outdated. To detect that, the head of the entity is
-         * read first. A round that has only events can skip the read, because the append of the events detects it too. The exception is a log whose
-         * last entry has a later revision: that entry may be an open intent, and an outdated owner must not append after it.
+         * read first. A round that has only events skips the read, because the append of the events is fenced if the owner is outdated. But if the
+         * last entry of the log has a later revision than this owner, the head is read anyway. That entry may be an open intent, and an outdated
+         * owner must not append after it.
          */
         CompletableFuture<Optional<OutcomeLog>> storeInLog() {
-            // With nothing to append, no fence detects a change of the log. A purge may have moved outcomes that the
-            // look-up has therefore missed, so the head of the log is compared instead.
+            // A purge may have moved outcomes during the look-up, so that the look-up has missed them. An append would
+            // be fenced in that case. This round appends nothing, so it compares the head of the log instead.
             if (outcomes.isEmpty() && events.isEmpty()) return read.ifUnchanged();
             var revision = before.revision();
-            // An intent that is too large for one append would stay open forever, so it is not stored. If the round has
-            // several commands, they are retried: their next attempts are unlikely to share a round again.
+            // If the events are too large for one append, their intent would stay open forever, so it is not stored. A
+            // single command is then rejected. Several commands are retried, because they are unlikely to share a round
+            // again.
             var tooLarge = "the command has more events than the store accepts in one append";
             if (!events.isEmpty() && !owner.logs().fits(events))
                 return CompletableFuture.failedFuture(

@@ -33,8 +33,8 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
 
     /**
      * Returns the outcome of an earlier attempt, if that outcome has no events or its events were purged. A consumer may choose the same key for
-     * several of its events. A rejection then applies only to the event that is its origin. An accepted command applies to all these events, so its
-     * outcome has no origin in this log.
+     * several of its events. A rejection is then found only by a command with the same origin, which is the event that caused the command. An
+     * accepted command counts for all these events, so its outcome is stored here without an origin.
      */
     CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
         if (!last.getHasOutcomes()) return CompletableFuture.completedFuture(Optional.empty());

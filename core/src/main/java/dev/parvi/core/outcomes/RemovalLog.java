@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The log of what remains of one entity's removed outcomes, as it was when it was read. It has the latest time of the removed keys, and a copy
- * without content of each outcome that was erased before it expired. A removal appends to this log before it removes outcomes. A look-up therefore
- * reads this log last, after it has found no outcome elsewhere.
+ * The log of what remains of one entity's removed outcomes, as it was when it was read. It has the latest time of the removed keys. For each outcome
+ * that was erased before it expired, it also has a copy without the content. A removal appends to this log before it removes outcomes. A look-up
+ * therefore reads this log last, after it has found no outcome elsewhere.
  *
  * @param last the entry at the head
  */
@@ -38,7 +38,10 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
                 .thenApply(last -> new RemovalLog(logs, name, last.head(), last.message()));
     }
 
-    /** Returns the outcome for a command whose key is neither with the events nor in the {@link OutcomeLog}. */
+    /**
+     * Searches for a removed outcome of a command whose key is neither with the events nor in the {@link OutcomeLog}. Returns the copy of that
+     * outcome, a rejection for an expired key, or nothing if the key is new.
+     */
     static CompletableFuture<Optional<OutcomeRecord>> find(Logs logs, EntityCommand command, Instant now) {
         var wanted = new Wanted(
                 command.idempotencyKey(), command.origin(), accepted -> OutcomeRecords.answers(accepted, command));
@@ -47,7 +50,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
                         command.hasFinalOutcome() && copy.hasOrigin() ? copy : OutcomeRecords.expired(command)));
     }
 
-    /** Returns whether a client's key that is not with the events may have had an outcome. */
+    /** Returns whether a client's key may have had an outcome that was removed. The caller has not found the key with the events. */
     public static CompletableFuture<Boolean> covers(Logs logs, String entity, String key, Origin origin) {
         return find(logs, entity, new Wanted(key, origin, origin::finds), KeyTimes.inKey(key))
                 .thenApply(Optional::isPresent);
@@ -74,8 +77,8 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
     }
 
     /**
-     * Searches for the copy, and checks whether the key has expired if there is none. A removal may advance the times and remove the copy during the
-     * search, so the times are read again afterwards.
+     * Searches for the copy of the outcome. If there is none, checks whether the key has expired. During the search, a removal may raise the latest
+     * time of the removed keys and then remove the copy. So that time is read again after the search.
      */
     private static CompletableFuture<Optional<OutcomeRecord>> copyOrExpired(
             Logs logs, String entity, Wanted wanted, long keyMillis) {
@@ -127,7 +130,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
         };
     }
 
-    /** Raises {@code times}, the later argument of {@link #advance}, so that it covers the time of this outcome's key. */
+    /** Raises {@code times} so that it covers the time of this outcome's key. The caller then passes {@code times} to {@link #advance}. */
     public static void include(OutcomeRecord outcome, RemovalEntry.Builder times) {
         var millis = KeyTimes.of(outcome);
         switch (Origin.of(outcome).sender()) {

@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps a digest of each key of an entity that has no time and whose outcome was removed. The {@link RemovalLog} recognizes other removed keys by
- * their time. That is impossible for these keys, so their digests never expire. Logs are removed from their start, so the digests need a log of their
- * own. A removal appends to this log before it removes outcomes, and a look-up reads it after it has found no outcome elsewhere.
+ * Keeps digests of the removed keys of an entity that the {@link RemovalLog} cannot recognize. That log recognizes a removed key by its time, which
+ * does not work for a key without a time or for a key that a consumer or connector has chosen. The digests of such keys must never expire. A log can
+ * be shortened only from its start, so the digests need a log of their own. A removal appends to this log before it removes outcomes, and a look-up
+ * reads it after it has found no outcome elsewhere.
  */
 public final class RemovedKeys {
     private RemovedKeys() {}

@@ -40,7 +40,8 @@ public final class RetryPolicy {
                     case UNIMPLEMENTED -> Verdict.RETRY;
                     case KEY_REUSED, QUARANTINED -> Verdict.FAILED;
                     // A connector cannot hold a record for a retry, and reports it as a dead letter. A dead letter must
-                    // not take effect later, so the failure is final. A webhook can hold its event.
+                    // not take effect later, so the failure is final. Other senders, including webhooks, can retry
+                    // later.
                     case ENTITY_FAILED ->
                         command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
                     // A request that is too long to be sent between nodes has not reached the receiver. The receiver

@@ -118,8 +118,8 @@ public final class Sequencer<P> {
     }
 
     /**
-     * Checks for missing events if no append of this copy would reveal them. Fails the owner soon if events are missing, or at once if the entity is
-     * only presumed to be new and has no append under way.
+     * Checks for missing events that no append of this copy would reveal. If the entity is only presumed to be new and has no append under way, the
+     * owner fails at once. If a late append may still arrive, the head is read, and the owner fails if it lacks events.
      */
     public void checkHead() {
         if (isUnconfirmed() && pipeline.revision() == 0) owner.fail(NewProcesses.WRONG);

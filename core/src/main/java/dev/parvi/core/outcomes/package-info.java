@@ -18,8 +18,8 @@
  * <p><b>In one transaction.</b> A store that {@link dev.parvi.core.logs.Logs#appendsTogether} takes an empty entry of the second log as a
  * <i>companion</i> of the events: both are stored, or neither. The record that a command carries for its delivery is a further companion.
  *
- * <p><b>With an intent.</b> On other stores, the entry contains the events as an <i>intent</i>. The owner appends them to the
- * entity afterwards. One log may have entries of both kinds, because each owner settles an open intent that it finds, and adds an entry with each
+ * <p><b>With an intent.</b> On other stores, the entry contains the events as an <i>intent</i>. The owner appends them to the entity afterwards. One
+ * log may safely have both empty entries and intents: on either path, an owner settles an open intent that it finds, and adds an entry with each
  * decision.
  *
  * <p>An intent is <i>open</i> while the entity is still at the revision of the intent, because the owner that stored the intent may still append the
@@ -30,8 +30,8 @@
  * <p><b>Retries of clients.</b> The last event of a command carries its outcome, so both are stored in one write. An entity keeps its last outcomes
  * in memory, and a Bloom filter of the older keys; snapshots include both. If the filter may contain a key, the key is looked up in the store, so a
  * command is never decided on a guess. The filter is full after 18,000 keys, and a growing share of new keys then costs a read. If a command has no
- * key, the HTTP server generates a key that begins with {@code ~}. Such a key is indexed only if a retry has stored the command, because the first
- * attempt may then still arrive from a frozen node.
+ * key, the HTTP server generates a key that begins with {@code ~}. No client repeats such a key, so it is normally not indexed. It is indexed if a
+ * retry has stored the command, because the first attempt may then still arrive from a frozen node.
  *
  * <p>Rejected alternatives:
  *

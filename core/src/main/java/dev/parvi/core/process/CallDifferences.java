@@ -32,8 +32,8 @@ final class CallDifferences {
 
     /**
      * Returns a warning if the code may lack a compensation before a call that was stored without {@code registered}. Such a call has only the total
-     * of compensations, which is compared with the total at the previous call. The total also grows between two calls if a release in the meantime
-     * has added a compensation above both, so the difference is no proof.
+     * of compensations. If that total has grown since the previous call, the code probably registered a compensation between the two calls. But a
+     * release that was deployed between them may have added a compensation before both instead, so the growth is no proof.
      */
     static Optional<String> doubt(List<ProcessCall> calls, ProcessCall recorded, ProcessCall.Builder asked) {
         if (recorded.getKind() == ProcessCall.Kind.MARKER) return Optional.empty();

@@ -37,15 +37,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the calls of a turn with the recorded ones. Decides for each whether it is replayed, takes effect, or stops the function. Not thread-safe.
  *
- * <p>Its state has three independent parts: the {@link Stage} of the turn, the {@link Code} that runs, and the {@link Order} of its calls. Together with
- * the stored state, they give the {@link Mode}, which says what a call may do. A violation of these invariants holds the process:
+ * <p>Its state has three independent parts: the {@link Stage} of the turn, the {@link Code} that runs, and the {@link Order} of its calls. Together
+ * with the stored state, they give the {@link Mode}, which says what a call may do. A violation of these invariants holds the process:
  *
  * <ol>
  *   <li>A new effect begins only in the mode {@code LIVE}, and only after all recorded calls, unless an operator has forced the code.
  *   <li>A command gets a key only if it may be sent.
  *   <li>The function fails once, and its compensations begin after that.
- *   <li>A run ends only after its unsettled effects are marked. Its last write stores calls without their data, so that write must not contain a
- *       marked call.
+ *   <li>A run ends only after its unsettled effects are marked. The last write of a run stores calls without their data, so that write must not
+ *       contain a marked call.
  *   <li>Nothing is written after the end of the turn.
  *   <li>Groups of calls are not nested.
  * </ol>
@@ -100,7 +100,7 @@ final class CallJournal {
     /** How far the turn has got. It only moves forward, and may skip stages. */
     private enum Stage {
         FUNCTION,
-        /** A marker has assumed that a cancelled wait follows it, so the function must not complete. */
+        /** {@code isAfter} has assumed that an earlier turn went on to a wait that was then cancelled. The function must therefore not complete. */
         FUNCTION_BEFORE_CANCELLED_WAIT,
         /** The function has failed. */
         COMPENSATIONS,
@@ -234,8 +234,8 @@ final class CallJournal {
     ProcessCall repeat(ProcessCall.Builder asked) {
         var call = list().find(asked.build());
         if (call == null) return null;
-        // Later turns accept any order of calls in an abandoned part. This turn must accept it too, so that all turns
-        // register the same compensations.
+        // In an abandoned part, later turns accept the calls in any order. This turn must do the same. Otherwise it
+        // would stop earlier than those turns, and register fewer compensations.
         if (!start.wasForced() && !isAbandoned() && ProcessEngine.of(state).hasJournal() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
@@ -255,7 +255,7 @@ final class CallJournal {
         if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest())) {
             var change = ChangedWaits.describe(recorded, asked);
             if (!guard.uncatchable(() -> changedWaits.isSame(recorded, asked))) return change + MAY_BE_OTHER_WAIT;
-            // A rehearsal cancels the current wait.
+            // A rehearsal cancels the current wait, so a cancelled call here may be a wait that is still under way.
             if (effects.isRehearsal() && recorded.getCancelled())
                 start.host().observer().onAdvice(change + "; waits that have begun keep their deadlines");
         }
@@ -318,7 +318,10 @@ final class CallJournal {
         return endPart();
     }
 
-    /** Returns whether the process waits for a child that it has started. It does so even in an abandoned part, to pass the cancellation on. */
+    /**
+     * Returns whether the process may wait for a child that it has started. Even an abandoned part waits, because the wait passes the cancellation on
+     * to the child.
+     */
     boolean mayAwaitChild() {
         return !hasFailed() && !isInAbandonedUndo() && !effects.isRehearsal();
     }
@@ -346,8 +349,8 @@ final class CallJournal {
     }
 
     /**
-     * Ends an abandoned undo after its last recorded call. A release may have repaired the undo since. It would then go on, and mistake the later
-     * recorded calls of the function for its own.
+     * Ends an abandoned undo after its last recorded call. A release may have repaired the undo since. The repaired undo would go on, and mistake the
+     * later recorded calls of the function for its own.
      */
     void endAbandonedUndo() {
         if (code.undoOf.isEmpty()) return;
@@ -387,7 +390,8 @@ final class CallJournal {
     /** Returns whether an earlier turn, perhaps with other code, may have passed the place that the function has reached. */
     private boolean isReplaying() {
         if (calls.firstUnmet() != null || mode() == Mode.CLOSED || state.hasWait()) return true;
-        // The earlier form has no record of a cancelled wait, which may follow this place.
+        // The earlier form does not record a cancelled wait. An earlier turn may have passed this place and reached
+        // such a wait without leaving a call, so the function counts as replaying.
         var assumesWait = isCancelled() && ProcessEngine.ofKeys(state).isEarlier();
         if (assumesWait && stage == Stage.FUNCTION) moveTo(Stage.FUNCTION_BEFORE_CANCELLED_WAIT);
         return assumesWait;
@@ -467,7 +471,10 @@ final class CallJournal {
         return close(open(ended).toBuilder());
     }
 
-    /** Stores the changes so far. Returns the place of their last event. */
+    /**
+     * Stores the changes so far. Returns the position of their last event in the log of the process, or 0 in the earlier form, which stores nothing
+     * here.
+     */
     long store(ProcessRecord.Builder further) {
         guard.requireRunning();
         var write = ProcessWrite.newBuilder().setRecord(further);
@@ -494,8 +501,8 @@ final class CallJournal {
         require(stage != Stage.OVER, "a write follows the end of the turn");
         require(!write.hasEnd() && !write.hasRun() || stage == Stage.SETTLEMENT, "a run ends without its settlement");
         var endsTurn = write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET;
-        // A hold for another reason also ends a force. The next attempt is not forced, so the calls that the code has
-        // left out become optional now. Otherwise that attempt would find the same difference again.
+        // A force ends with the turn, or with a hold whose reason is not CODE_DIFFERS. The next attempt is not forced,
+        // and would be held for the calls that the code has left out. So those calls become optional now.
         if (endsTurn
                 || write.getRecord().hasHold() && write.getRecord().getHold().getReason() != HoldReason.CODE_DIFFERS)
             excuseIfForced();
@@ -540,7 +547,10 @@ final class CallJournal {
         write(next);
     }
 
-    /** Ends a long turn, so that a cancellation and the removal of old outcomes need not wait. */
+    /**
+     * Ends the turn if it has added enough calls. A cancellation and the removal of old outcomes both wait for the end of a turn, so turns must be
+     * short.
+     */
     void endIfFull() {
         if (!isVisiting() && guard.guarded(() -> effects.isFull(added.calls, added.bytes)))
             throw guard.stop(Stop.Kind.TURN, null);
@@ -652,7 +662,10 @@ final class CallJournal {
                     "a compensation cannot register another one, with onFailure or an undo; handle its failure with try and catch");
     }
 
-    /** Records how the function has ended. Throws if it has not arrived where the journal has ended. */
+    /**
+     * Records the failure of the function. Holds the process if the function has failed before a recorded call, or with another number of
+     * compensations than recorded, unless an operator has accepted that.
+     */
     ProcessFailure fail(ProcessFailure.Builder now) {
         var missing = calls.firstUnmet();
         if (missing != null && !missing.getCompensates()) requireMet("");
@@ -665,7 +678,8 @@ final class CallJournal {
         if (failure.getCompensations() != now.getCompensations() && !start.isForced() && !isAbandoned())
             throw guard.differ("the function ends with " + now.getCompensations() + " compensations instead of "
                     + failure.getCompensations());
-        // Compensations that have begun in the earlier form keep their time.
+        // The time of the failure would advance process.now(). Compensations that have begun in the earlier form have
+        // not seen that time, so it is left out for them.
         if (ProcessEngine.of(state).isEarlier() || !state.hasFailure() && missing != null && missing.getCompensates())
             failure.clearTimeMillis();
         if (now.getCompensations() < failure.getCompensations())
@@ -691,8 +705,9 @@ final class CallJournal {
     }
 
     /**
-     * Accepts that an abandoned part lacks recorded calls, but only if the hold has shown that to the operator. A part is identified only by its
-     * number, so after a release the abandoned number could belong to another compensation.
+     * Accepts that an abandoned part lacks recorded calls, but only if the hold that the operator has abandoned already reported missing calls.
+     * Otherwise the process is held again: a part is identified only by its number, and after a release that number could belong to another
+     * compensation.
      */
     void excusePart() {
         if (lacksCalls()

@@ -30,7 +30,9 @@ final class CallList {
     private int stored;
     private @Nullable List<ProcessCall> pending;
 
-    /** The fields by which a replay finds a recorded call. The earlier form does not record the time of a wait, so that time is compared separately. */
+    /**
+     * The fields by which a replay finds a recorded call. The earlier form does not record the time of a wait, so that time is compared separately.
+     */
     private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
         Identity(ProcessCall call) {
             this(
@@ -119,7 +121,10 @@ final class CallList {
         return built;
     }
 
-    /** Forgets the last answers and markers of a part if nothing has followed from them, so that the next attempt gets new ones. */
+    /**
+     * Removes the calls of this part that are at the end of the list and not stored yet, such as queries and markers. No effect has followed from
+     * them, so the next attempt may get new answers. A fan-out and the calls before it stay.
+     */
     void dropUnstored(int part) {
         while (calls.size() > stored
                 && calls.get(calls.size() - 1).getPart() == part

@@ -78,8 +78,8 @@ final class Captures {
     }
 
     /**
-     * Returns a hash of the mutable contents of a value. The hash is a sum, so the order of a set does not matter. Constant or empty variables count
-     * as 0, so a release may add them.
+     * Returns a hash of the mutable contents of a value. The hash is a sum, so the order of a set does not matter. A captured variable that is
+     * immutable or empty counts as 0, so a release can add such a variable without changing the hash.
      */
     private static long contents(@Nullable Object value, int depth) {
         if (value == null

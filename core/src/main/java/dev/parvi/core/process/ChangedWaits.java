@@ -14,8 +14,8 @@ import java.util.Locale;
  * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline.
  *
  * <p>A release may have changed the time of the wait, or put another wait in its place. The journal shows nothing of the code after its last call, so
- * it cannot distinguish the two. The {@linkplain WaitSites site} of the wait can, unless the time comes from a list: a release may have added an
- * element to the list, and all its waits have the same site.
+ * it cannot distinguish the two cases. The {@linkplain WaitSites site} of the wait, which is its position in the code, can. The exception is a loop
+ * over a list of times: all its waits have the same site, and a release may have added an element to the list.
  *
  * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before
  * that call. If no such call follows, only the names of signals and tasks identify the wait. It then counts as the same unless more waits of its kind
@@ -52,8 +52,8 @@ final class ChangedWaits {
     }
 
     /**
-     * Returns whether only the time differs. Both waits must have a time, because code without a time does not expect a timeout. Of several times,
-     * the same must be the earliest, because the code asks which time has come.
+     * Returns whether only the time differs. Both waits must have a time, because code that waits without one does not expect a timeout. If a wait
+     * has several times, the code asks which of them has come. So the earliest time must have the same position in both waits.
      */
     private static boolean differsOnlyInTime(ProcessCall recorded, ProcessCall.Builder asked) {
         return recorded.getSite().getEarliest() == asked.getSite().getEarliest()
@@ -67,7 +67,10 @@ final class ChangedWaits {
                                 && !asked.getDigest().equals(NO_TIME));
     }
 
-    /** Returns whether the journal has only waits like this one from its place on. A replay may leave out markers and optional calls. */
+    /**
+     * Returns whether only waits of the same kind and name follow this wait in the journal. Markers and optional calls do not count, because a replay
+     * may leave them out.
+     */
     private boolean isAmongLast(ProcessCall wait) {
         for (var call : calls.subList(wait.getPlace(), calls.size()))
             if (!isAlike(call, wait)

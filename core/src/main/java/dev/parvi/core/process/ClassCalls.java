@@ -38,7 +38,7 @@ final class ClassCalls {
         }
     };
 
-    /** By the name and descriptor of the calling method. */
+    /** The calls that each method makes, by the name and descriptor of that method. */
     private final Map<String, List<Invocation>> byMethod = new HashMap<>();
 
     private final Map<String, Integer> counts = new HashMap<>();
@@ -142,7 +142,10 @@ final class ClassCalls {
                 .toList();
     }
 
-    /** Returns the call of this name that a frame is making. It is found by its line, because an agent may have moved the instructions of the loaded class. */
+    /**
+     * Returns the call of this name that a frame is making. It is found by its line, because an agent may have moved the instructions of the loaded
+     * class.
+     */
     @Nullable
     Invocation at(StackWalker.StackFrame frame, String name) {
         return in(frame).stream()

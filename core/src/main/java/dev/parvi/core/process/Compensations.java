@@ -127,10 +127,10 @@ final class Compensations {
     }
 
     /**
-     * Returns the places of the effects since the last wait that no compensation takes back, if a bug, an operator or a cancellation has stopped the
-     * function after them. Authors expect a function to be stopped only at a wait. For example, they give the last deposit of a transfer no
-     * compensation, even if a mail follows it. If the last wait has taken a signal and no effect has followed, the result is the place of that
-     * signal.
+     * Returns the places of the effects since the last wait that no compensation takes back. The result is empty unless a bug, an operator or a
+     * cancellation has stopped the function between two waits. Authors expect a function to be stopped only at a wait. For example, they give the
+     * last deposit of a transfer no compensation, even if a mail follows it. If the last wait has taken a signal and no effect has followed, the
+     * result is the place of that signal.
      */
     List<Integer> uncovered(List<ProcessCall> calls) {
         var places = new ArrayList<Integer>();
@@ -158,7 +158,9 @@ final class Compensations {
         return places;
     }
 
-    /** Returns the recorded compensations that a failed function has not registered. There are none unless an operator has overridden a difference. */
+    /**
+     * Returns the recorded compensations that a failed function has not registered. There are none unless an operator has overridden a difference.
+     */
     Dropped dropped(List<ProcessCall> calls, ProcessFailure failure) {
         var dropped = new Dropped(new ArrayList<>(), new ArrayList<>());
         if (!isOverridden) return dropped;
@@ -192,7 +194,8 @@ final class Compensations {
         var now = made.get(call.getPlace());
         var kept = Math.max(
                 earlier == null ? 0 : earlier.position.explicitAfter, now == null ? 0 : now.position.explicitBefore);
-        // The count in registered includes the call's own undo. If the journal has not recorded with_undo, the call is assumed to have had an undo exactly if it has one now.
+        // The field registered includes the call's own undo, which must not be counted here. If the journal lacks
+        // with_undo, the current code decides whether the call has had an undo.
         var hasUndo = call.hasWithUndo() ? call.getWithUndo() : now != null && now.hasUndo;
         return call.getRegistered() - (hasUndo ? 1 : 0) - kept;
     }

@@ -38,10 +38,13 @@ final class DeliveryEffects implements TurnEffects {
     private final TurnRunner.Start start;
     private final DeliveryContext context;
 
-    /** Whether the turn has begun a fan-out. Only the delivery has the record of a fan-out under way, so the turn then cannot be handed over. */
+    /** Whether the turn has begun a fan-out. Only this delivery has the record of that fan-out, so a failure must not be left to the next turn. */
     private boolean hasVisited;
 
-    /** The number of records with which an abandoned turn is written to the journal, or -1. */
+    /**
+     * After an operator has abandoned the turn, the number of records that the process has stored; otherwise -1. The write to the journal must name
+     * it.
+     */
     private int records = -1;
 
     DeliveryEffects(TurnRunner.Start start, DeliveryContext context) {
@@ -149,8 +152,9 @@ final class DeliveryEffects implements TurnEffects {
     }
 
     /**
-     * Operators can act only on a hold that is in the journal. So a failing turn ends if it can, and the next turn meets the failure with a journal.
-     * If the code has not repeated all recorded effects of the delivery, the delivery withholds that end.
+     * Operators can act only on a hold that is in the journal, and this turn has no journal. So a failing turn ends if it can. The next turn has a
+     * journal, fails in the same way, and stores the hold. If the code has not repeated all recorded effects of the delivery, the delivery is held
+     * and the turn does not end.
      */
     @Override
     public boolean handsOver(Throwable failure) {

@@ -43,8 +43,8 @@ record Expression(String name, int hash, Set<String> signals, Set<Integer> param
     }
 
     /**
-     * Returns this array with an added element. The array may be the arguments of {@code first}, and there only the source of a time matters. So only
-     * an element from {@code until} passes on its {@code parameters} and {@code isElement}.
+     * Returns this array with an added element. The array may be the arguments of {@code first}, of which only the times are traced to their source.
+     * So the element's {@code parameters} and {@code isElement} are added only if the element is a call of {@code until}.
      */
     Expression withElement(Expression element) {
         var all = of("", List.of(this, element));

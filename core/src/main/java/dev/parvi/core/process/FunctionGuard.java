@@ -99,7 +99,10 @@ final class FunctionGuard {
         if (stop != null) throw new Stop(stop.kind, stop.getCause());
     }
 
-    /** Returns whether the code of the current thread is a step, or a function that is not stopped and meets the condition. */
+    /**
+     * On the thread of the function, returns whether the function is not stopped and meets the condition. Returns true within a step and on any other
+     * thread.
+     */
     synchronized boolean isLive(BooleanSupplier ofFunction) {
         return progress().isPresent()
                 || !Thread.currentThread().equals(thread)

@@ -38,8 +38,8 @@ class JournalEffects implements TurnEffects {
     private int records;
 
     /**
-     * Completes with the place of the last write's last event, or with {@link #LOST}. Commands are chained to this future, so the function need not
-     * wait for the write before it sends them.
+     * Completes when the last write is stored, with the position of its last event, or with {@link #LOST} if the write is rejected. Commands are
+     * chained to this future, so the function need not block for the write.
      */
     private CompletableFuture<Long> stored = CompletableFuture.completedFuture(0L);
 
@@ -169,8 +169,8 @@ class JournalEffects implements TurnEffects {
     }
 
     /**
-     * Sends a command until it has an outcome. If its key has expired, the command is usually only late, and is sent again. But if it was handled and
-     * its outcome was removed, the process is held.
+     * Sends a command until it has an outcome. A rejection for an expired key usually means that the command has arrived late, so the command is sent
+     * again with a later key time. But if an earlier attempt was handled and its outcome was removed, the process is held.
      */
     private CompletableFuture<CommandOutcome> ask(EntityCommand command, ProcessCall call) {
         return CommandRetries.ask(host, command).thenCompose(outcome -> {

@@ -62,7 +62,8 @@ public final class OwnedTurns {
     }
 
     /**
-     * Queues a turn if an event that this node has stored begins one. Returns whether the worker has something to do for it soon.
+     * Queues a turn if an event that this node has stored begins one. Returns whether the worker should read the event soon, for example because the
+     * turn is left to the worker.
      *
      * @param state may include later signals and cancellations, which a turn does not act on
      * @param isAhead whether the state includes later events, which may never be stored

@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the commands and queries of a process, alone or in groups. Their futures complete on the thread of the function and in the order of the calls,
- * so a replay runs their callbacks in the same order.
+ * Sends the commands and queries of a process, alone or in groups. Their futures complete on the thread of the function and in the order of the
+ * calls, so a replay runs their callbacks in the same order.
  */
 final class ProcessCommands {
     private final TurnRunner.Scope scope;
@@ -67,7 +67,7 @@ final class ProcessCommands {
         final @Nullable Visit visit;
         final CompletableFuture<CommandOutcome> answer;
 
-        /** Its record. For a process that is awaited, this becomes the record of its end. */
+        /** The record of the command. If the function awaits a child, the record of the child's end replaces it. */
         ProcessCall call = ProcessCall.getDefaultInstance();
 
         /** Whether it starts a child for which the function waits later. */
@@ -193,7 +193,7 @@ final class ProcessCommands {
      * restore loses the process and it is started again, those events get the same keys.
      */
     EntityCommand named(EntityCommand command, String within, Map<String, Integer> numbers, String suffix) {
-        // After a force, the next number may already belong to a command of the earlier code, so none is used.
+        // After a force, a command of the earlier code may have used the next number, so no cause key is set.
         if (command.method().isQuery() || scope.start().wasForced()) return command;
         var number = numbers.merge(within + command.entity(), 1, Integer::sum);
         return chosenKey(command).isEmpty()
@@ -280,7 +280,8 @@ final class ProcessCommands {
 
     /**
      * Holds the process if the function runs the same child a second time. A child runs only once, so the function would mistake the first result for
-     * a second. A process that does not count inputs may rely on that behavior, and only gets advice.
+     * a second. A process for which {@link EarlierUses#countsInputs} is false may rely on getting the first result again, so it only gets advice. The
+     * same applies to a call that is already recorded.
      */
     private void requireNewChild(Asked asked, boolean isAdded) {
         var state = scope.start().state();
@@ -400,9 +401,9 @@ final class ProcessCommands {
     }
 
     /**
-     * Returns whether a child has rejected {@code Run} because it was removed. A child that has another request rejects {@code Run} with the same
-     * code, but only a removed child also rejects an inquiry. The inquiry is not recorded, because a turn in the earlier form must repeat exactly the
-     * commands that its delivery has sent.
+     * Returns whether a child has rejected {@code Run} because it was removed. {@code ALREADY_EXISTS} can also mean that the child has another
+     * request, so this method then sends an inquiry, which only a removed child rejects. The inquiry is not recorded, because a turn in the earlier
+     * form must repeat exactly the commands that its delivery has sent.
      */
     private boolean isRemoved(EntityCommand run, Rejection rejection) {
         if (rejection.code() != Rejection.Code.ALREADY_EXISTS) return rejection.code() == Rejection.Code.DELETED;
@@ -506,7 +507,8 @@ final class ProcessCommands {
 
     /**
      * Throws if the code waits for a future that cannot complete. The calls of a group are sent only after its code has returned, so code that waits
-     * for such a call would wait forever. A visit may wait, because the calls so far are then sent at once.
+     * for such a call would wait forever. A visit of a fan-out is allowed to wait: this method then sends the calls that the group has collected so
+     * far.
      */
     private void requireDone(CompletableFuture<?> awaited) {
         guard.enter();

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the conditions of one process in its journal: steps that fail or have given up, rejected commands, and unsettled effects. Not for applications. */
+/**
+ * Finds the conditions of one process in its journal: steps that fail or have given up, rejected commands, and unsettled effects. Not for
+ * applications.
+ */
 public final class ProcessConditions {
     /**
      * The error of an attempt is in the events, not in the state. Only the last attempt matters, so reading this many of the latest events is enough.

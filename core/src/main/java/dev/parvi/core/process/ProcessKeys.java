@@ -26,9 +26,9 @@ record ProcessKeys(String entity, ProcessState state) {
     }
 
     /**
-     * Returns the suffix that distinguishes the use of a step or receiver in this run from its uses in earlier runs. It counts only the runs that
-     * have used the subject. The number of the run would not do: after a restore, a repeated signal may begin a run before a charge that it had
-     * followed, and the charge must keep its key.
+     * Returns the suffix that distinguishes the use of a step or receiver in this run from its uses in earlier runs. The suffix counts only the runs
+     * that have used the subject. The number of the run would not do, because a restore can change it. For example, a repeated signal may then begin
+     * a new run before a charge instead of after it, and the charge must still keep its key.
      */
     String useOf(String subject) {
         var uses = state.getUsesOrDefault(ProcessEvents.bucketOf(subject), 0);
@@ -46,7 +46,10 @@ record ProcessKeys(String entity, ProcessState state) {
         return areEarlier() ? entity : hex(state.getName());
     }
 
-    /** Returns the name of the next run. It follows from all requests so far, so no random number repeats. */
+    /**
+     * Returns the name of the next run, which seeds the run's random numbers. The name derives from all requests so far, so each run gets other
+     * numbers.
+     */
     ByteString next(Message request) {
         return digest("run" + hex(state.getRunName()) + "/" + hex(OutcomeRecords.digest(request)));
     }

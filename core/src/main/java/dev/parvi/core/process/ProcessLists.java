@@ -36,8 +36,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lists for a process, and visits their entities. A fan-out first stores its ids, in events that the state does not keep. The journal then has
- * the calls of one group of visits at a time, and keeps of the earlier groups only the number of visits and their combined result.
+ * Reads lists for a process, and visits their entities. A fan-out first stores its ids, in events that the state does not keep. It then visits the
+ * entities in groups, and the journal has only the calls of the current group. For the earlier groups, it keeps the number of visits and their
+ * combined result.
  */
 final class ProcessLists {
     private static final int IDS_LENGTH_MAX = 64 << 10;
@@ -49,7 +50,10 @@ final class ProcessLists {
     private final ListPages pages = new ListPages();
     private int fanOuts;
 
-    /** Names the commands of a fan-out in the earlier form, whose callbacks run on other threads. Null outside of it. */
+    /**
+     * Gives each command its cause key while a fan-out runs in the earlier form; otherwise null. The callbacks of such a fan-out run on other
+     * threads.
+     */
     private volatile @Nullable UnaryOperator<EntityCommand> inDelivery;
 
     /** How the values of visits are combined. */

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a function. Its lines begin with the process, and control characters become spaces, so that a value with a line break cannot look like
- * another line.
+ * The log of a function. Each line begins with the type and id of the process. Control characters become spaces, so that a value with a line break
+ * cannot look like another line.
  */
 record ProcessLog(System.Logger target, String process, BooleanSupplier isLive) implements System.Logger {
     @Override

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the steps of a process. A short step without a limit runs within its turn, and the pause after its failure is a wait. Any other step becomes a
- * task, and so does a step whose attempt is too slow. An attempt is counted only when it has ended. If it were counted at its start, a crash could
- * use up the last attempt, and the step would fail although that attempt has succeeded.
+ * task, and so does a step whose attempt is too slow. An attempt is counted only when it has ended. If it were counted at its start, a crash during
+ * the last attempt would make the step fail, even if the other system has done the work.
  */
 final class ProcessSteps {
     /** The start of the name of the step that undoes another one. */
@@ -135,7 +135,8 @@ final class ProcessSteps {
         if (call == null) call = add(step, asked, asTask);
 
         var begun = new Begun<>(step, call.getPlace());
-        // If an undo does not end, the step that it undoes is reported. So the undo needs no report of its own.
+        // If an undo does not complete, the original step is reported as unsettled. So the undo itself counts as
+        // settled.
         if (isUndoing) scope.run().settle(begun.place);
         if (undo != null) scope.run().undoOnFailure(begun::undo);
         if (Captures.differ(call.getCaptured(), asked.getCaptured()))
@@ -323,8 +324,8 @@ final class ProcessSteps {
         var call = open.toBuilder().clearOutcome().clearOptional();
         if (engine.hasJournal()) call.setProgress(report.getProgress()).setFailure(report.getFailure());
         if (report.getKind() == ProcessReport.Kind.ENDED) call.setAttempts(open.getAttempts() + 1);
-        // An operator can let a step run again that has later calls. These may have used the time of the step through
-        // process.now(), so only the last call gets a new time.
+        // An operator can let a step run again although later calls are recorded. Those calls may have used the step's
+        // time through process.now(), and must get the same time in a replay. So only the last call gets a new time.
         var isLast = open.getPlace() == journal.calls().all().size() - 1;
         if (isLast) call.setTimeMillis(scope.start().millis());
         if (report.hasOutcome()) {

@@ -175,8 +175,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * A process that has erased its earlier runs may be in a wait whose event is gone, so this sets up the wait again. A process that has ended needs
-     * nothing here: a parent that misses the result asks again within a day.
+     * Sets up the current wait again, because the event of that wait may have been erased with earlier runs. A process that has ended needs nothing
+     * here: a parent that misses the result asks again within a day.
      */
     @Override
     protected void startedFromState(EventContext delivered) {
@@ -221,8 +221,9 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns whether the wait for a child is over. An operator may have abandoned the wait because the child does not answer. Asking that child
-     * again would hold the parent, so the caller then skips it.
+     * Returns whether the state waits for a child, but the process has left that wait since. An operator may have abandoned the wait because the
+     * child does not answer. Asking that child again would hold the parent, so the caller then skips it. A cancellation is still passed on to the
+     * child.
      */
     private boolean hasLeftChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
@@ -297,8 +298,9 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns whether the wait for these children is over. The caller then sends the children no recorded command. A repeated delivery that leaves
-     * out a command must add nothing, so the caller sets no timer either.
+     * Returns whether the state has a wait whose child tasks need {@code .Join}, but the process has left that wait since. The caller then sends the
+     * children no recorded command. An earlier attempt of this delivery may have sent one, and an attempt that leaves out a recorded command must add
+     * no action. So the caller sets no timer either.
      */
     private boolean hasLeftTasks(EntityName own, ProcessState state, DeliveryContext context) {
         var children = childrenToAsk(state);
@@ -328,7 +330,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var child = EntityName.parse(name);
         var joined = ProcessJoined.newBuilder().setParent(own.text()).setCancels(cancels);
         var outcome = Failures.await(context.ask(command(child, ".Join", joined.build(), context)));
-        // A process that is gone has sent its result, which is on its way, unless an operator has forced its purge.
+        // A rejection means that the child was removed. Unless an operator has forced that purge, the child has sent
+        // its result before. So the parent keeps waiting for the result, unless it cancels the child.
         if (outcome instanceof Rejection && !cancels) return false;
         var result = outcome instanceof Rejection gone
                 ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
@@ -338,8 +341,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Holds a process that waits for itself, or ends that wait if it is cancelled. The progress of the processes in the chain changes over time, so
-     * the delivery does not record these queries.
+     * Holds a process that waits for itself, or ends that wait if it is cancelled. It finds the circle by asking each process which child it awaits.
+     * The answers change over time, so the delivery does not record these queries.
      */
     private static void breakCircle(EntityName own, ProcessCall awaited, DeliveryContext context) {
         var chain = new LinkedHashSet<String>();

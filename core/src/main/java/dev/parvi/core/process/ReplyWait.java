@@ -81,8 +81,8 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 run.deadline(),
                 run.principal(),
                 run.trace());
-        // The reply to a repeated Run may have the revision at which the process has already ended. Only the first
-        // event is certainly not the end, so the wait starts from there.
+        // The wait ends when the revision rises. The reply to a repeated Run may already have the final revision, which
+        // never rises. So the wait starts from the first event, which is never the end.
         var running = new Completed(
                 Math.min(started.revision(), 1),
                 ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),

@@ -87,7 +87,7 @@ final class RunEffects {
         return call.getKind() == ProcessCall.Kind.SLEEP && call.getName().equals(STOP_MARKER);
     }
 
-    /** Records that the function has stopped after an effect that nothing takes back. The stored form of this marker is a sleep. */
+    /** Records that the function has stopped after an effect that nothing takes back. The marker is stored as a call of the kind {@code SLEEP}. */
     void recordStop() {
         var calls = journal.calls();
         if (!state.hasFailure()
@@ -99,9 +99,9 @@ final class RunEffects {
     }
 
     /**
-     * Returns whether {@code Task.cancel} at this place may return false for a task whose effect may stand, and records a marker for that. In a
-     * journal that has passed this place without the marker, the function has got the wrong answer true, and the replay must repeat that answer. The
-     * stored form of this marker is a sleep.
+     * Returns whether {@code Task.cancel} may give the correct answer, false, for a task whose effect may stand. Records a marker if so, as a call of
+     * the kind {@code SLEEP}. If an earlier turn has passed this point without the marker, the function got the wrong answer, true, and the replay
+     * must repeat that answer.
      */
     boolean isCancelCorrected(int place) {
         return journal.isAfter(
@@ -111,9 +111,9 @@ final class RunEffects {
     }
 
     /**
-     * Returns whether a failed undo holds the process, and records a marker for that. In a journal that has passed this place without the marker, the
-     * function has got the failure instead, and the replay must throw it again. Forced code leaves out recorded calls, so there an unmet call does
-     * not show that the journal has passed this place.
+     * Returns whether a failed undo holds the process, and records a marker if so. If an earlier turn has passed this point without the marker, the
+     * function got the failure as an exception, and the replay must throw it again. An unmet call normally shows that a turn has passed this point.
+     * Forced code leaves out recorded calls anyway, so it is held even without the marker, provided that {@link EarlierUses#countsInputs} is true.
      */
     private boolean holdsForUndo(int place) {
         return journal.isAfter(OWN_MARKER + "undo " + place) || start.wasForced() && EarlierUses.countsInputs(state);
@@ -124,7 +124,7 @@ final class RunEffects {
         settled.set(place, !abandonedUndos.get(place));
     }
 
-    /** Notes that the current compensation has left nothing unreported. */
+    /** Notes that the current compensation need not be reported as unsettled. */
     void settlePart() {
         settledParts.set(journal.part());
     }
@@ -142,7 +142,10 @@ final class RunEffects {
         settled.clear(place);
     }
 
-    /** Runs the undo of a call. Returns false if an operator has left it out. Its failure must not become a failure of the function. */
+    /**
+     * Runs the undo of a call. Returns false if the effect of the call may remain, for example because an operator has abandoned the undo. If the
+     * undo fails, the process is normally held, so that the function cannot mistake the failure for its own.
+     */
     boolean undo(int place, BooleanSupplier code) {
         settled.clear(place);
         if (journal.isUndoAbandoned(place)) replayAbandoned(place, code);
@@ -262,7 +265,8 @@ final class RunEffects {
      */
     private Map<String, UnsettledEffect> owedCompensations(List<ProcessCall> calls) {
         var owed = new LinkedHashMap<String, UnsettledEffect>();
-        // Forced code may leave out the call at which a compensation has failed, and make no other one in its place.
+        // Forced code may leave out the rejected call at which a compensation has failed. If the compensation makes no
+        // later call instead, it returns without having done its work, so it stays unsettled.
         journal.calls()
                 .outstanding()
                 .filter(call -> call.getCompensates() && call.hasRejection() && isLastOfPart(call, calls))

@@ -103,7 +103,10 @@ final class StartedTasks {
         finish(journal.isCancelled() || journal.mustNotComplete());
     }
 
-    /** @param fails whether the run fails anyway, so that it does not take the results of the tasks that it joins here */
+    /**
+     * @param fails whether the run fails anyway. The function then never gets the results of the tasks that are joined here, so they count as
+     *     unsettled
+     */
     private void finish(boolean fails) {
         var joined = untaken.stream().filter(task -> fails && !task.hasLost).toList();
         finishFrom(0);

@@ -30,8 +30,8 @@ final class StepCode {
     private static final int REASON_LENGTH_MAX = 500;
 
     /**
-     * Code can react to an interrupt without a trace: it only reads the flag, or the interrupt closes its channel. If code returns within this time
-     * after its interrupt, it has probably reacted so, and what it returns is no result.
+     * {@link StepThread} cannot see every reaction to an interrupt: the code may only read the flag, or the interrupt may close its channel. If code
+     * returns within this time after its interrupt, it has probably stopped early, so its return value does not count as a result.
      */
     private static final Duration REACTS_WITHIN = Duration.ofMillis(250);
 
@@ -102,7 +102,8 @@ final class StepCode {
                 return Calls.rejected(ProcessCall.newBuilder(), rejection)
                         .setRejects(true)
                         .build();
-            // Providers quote their input in errors, and the journal would keep that after an erasure.
+            // Other systems may quote their input in errors. The journal would keep that text even after the data is
+            // erased, so the text is not stored.
             if (progress.hasReadErasable())
                 return failed(
                         cause.getClass().getName()
@@ -135,8 +136,8 @@ final class StepCode {
     }
 
     /**
-     * Returns the outcome of a failed attempt. It has a code only if no further attempt is allowed. The reason is encoded at once: encoding can
-     * change a string, such as one that is cut within a surrogate pair, and a replay must get the same text.
+     * Returns the outcome of a failed attempt. Its rejection has a code only if {@code isFinal}, which forbids further attempts. The reason is
+     * encoded at once: encoding can change a string, such as one that is cut within a surrogate pair, and a replay must get the same text.
      */
     private static ProcessCall failed(String reason, boolean isFinal) {
         var call = ProcessCall.newBuilder();

@@ -2,7 +2,7 @@ package dev.parvi.core.process;
 
 /**
  * The thread of one attempt of a step. It notices if the code catches an interrupt. Such code may return a value that means "failed", so its return
- * value does not count as a result. Code in a blocking socket never sees the interrupt, and its late result is real. Not for applications.
+ * value does not count as a result. Code that is blocked on a socket never sees the interrupt, so its late result still counts. Not for applications.
  */
 public final class StepThread extends Thread {
     private volatile boolean wasInterrupted;

@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one step of a process from its pause, through the queue of its limit, to the stored end of one attempt. It claims the step and checks the code
- * before it asks for a permit, so that a permit lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
+ * Takes one step of a process from its pause, through the queue of its limit, to the stored end of one attempt. It claims the step and checks the
+ * code before it asks for a permit, so that a permit lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
  */
 final class TaskAttempt implements StepTicket.Holder {
     /** A cancellation interrupts an attempt only after it has run this long. Most requests end within this time, and their outcome is then known. */
@@ -92,8 +92,8 @@ final class TaskAttempt implements StepTicket.Holder {
     }
 
     /**
-     * Queues the step for its limit. Steps without a limit share a limit that has the name of their worker and sets no numbers. Steps with a long
-     * time limit share a second such limit, because otherwise they could take all threads of the first.
+     * Queues the step for its limit. Steps that declare no limit share a default limit, which is named after their worker and sets no maximum. Among
+     * these steps, the ones with a long time limit have a second default limit, because otherwise they could take all threads of the first.
      */
     private void enqueue() {
         if (host.quarantine(worker.process().name(), entity) != null || hangsTooOften()) {

@@ -36,7 +36,10 @@ final class TaskReplay extends JournalEffects {
                         start.state().getCalls(place).getTask().getTrace()));
     }
 
-    /** Makes the attempt within a replay on this thread, so that its code sees the variables and the open resources of its place. */
+    /**
+     * Replays the function on this thread, and makes the attempt when the replay reaches the step. The step's code thus sees the variables and open
+     * resources that the function has at that point.
+     */
     static CompletableFuture<StepCode> run(TurnRunner.Start start, int place, Consumer<StepCode> attempt) {
         return new TaskReplay(start, place, attempt).replay(start);
     }

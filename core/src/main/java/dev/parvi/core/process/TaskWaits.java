@@ -42,7 +42,7 @@ final class TaskWaits {
         return journal.calls().all().get(place);
     }
 
-    /** Returns when these steps have ended. */
+    /** Returns if the wait for these steps is over, or if none of them is a task. Otherwise ends the turn with that wait. */
     void all(List<Integer> places) {
         var tasks = places.stream()
                 .filter(place -> callAt(place).hasTask())
@@ -98,7 +98,7 @@ final class TaskWaits {
         throw endTurn(unrecorded(ProcessJoin.Mode.ALL, List.of(place)));
     }
 
-    /** Returns when none of these tasks runs. */
+    /** Returns if none of these tasks is pending. Otherwise ends the turn with a wait that cancels them. */
     void stop(Predicate<ProcessCall> which) {
         var wait = stopping(which);
         if (wait.isEmpty()) return;

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** What a turn does outside of its function. The methods block, unless they return a future. */
 interface TurnEffects {
-    /** Stores changes of the journal, and perhaps ends the turn. Returns the place of the last event. */
+    /** Stores changes of the journal, and perhaps ends the turn. Returns the position of the last event in the log of the process. */
     long write(ProcessWrite.Builder write);
 
     /** Like {@link #write}, but may return before the write is stored. Only commands may follow before {@link #awaitWrite}. */
@@ -67,7 +67,7 @@ interface TurnEffects {
         return true;
     }
 
-    /** Returns whether the turn ends in place of a hold, and leaves the failure to the next one. */
+    /** Returns whether the turn ends instead of holding the process, so that the next turn runs into the same failure. */
     default boolean handsOver(Throwable failure) {
         return false;
     }

@@ -106,7 +106,10 @@ public final class TurnRunner {
         return run(start, activity, new JournalEffects(start, activity, false));
     }
 
-    /** Replays a process without effects, cancels it there, and runs each compensation up to its first effect. Fails with what would hold it. */
+    /**
+     * Replays a process without effects, cancels its current wait, and runs each compensation up to its first effect. Fails with the exception that
+     * would hold the process.
+     */
     public static CompletableFuture<Void> rehearse(
             TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state) {
         return rehearse(host, process, last, state, true);
@@ -301,8 +304,9 @@ public final class TurnRunner {
     }
 
     /**
-     * Returns the rejection that callers get for a failure, or null for a bug. It leaves out the reason of a failed step, which may be private. It
-     * also replaces a code that is not for authors, because such a code is true only of the entity that has rejected a call.
+     * Returns the rejection that callers get for a failure, or null for a bug. It leaves out the reason of a failed step, which may be private. A
+     * code that only Parvi may use, such as {@code DELETED}, describes the entity that has rejected a call. Callers would apply it to the process, so
+     * it becomes {@code FAILED_PRECONDITION}.
      */
     private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
         if (failure instanceof StepFailed)
@@ -315,8 +319,8 @@ public final class TurnRunner {
     }
 
     /**
-     * Returns whether a cancellation ends the function at a failure that would otherwise hold it. It does not if that could leave an effect without
-     * its compensation.
+     * Returns whether a cancellation ends the function at a failure that would otherwise hold it. Returns false if ending the function there could
+     * leave an effect without its compensation.
      */
     private boolean isCancelledAt(Throwable failure) {
         var missing = journal.calls().firstUnmet();

@@ -78,8 +78,9 @@ final class TurnWatch {
                 .thenCompose(state -> {
                     var hold = state.getHold();
                     if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
-                    // A force applies only to the difference that the operator has seen, which is the stored hold. If a
-                    // crash has interrupted a forced turn, the state has no hold, and the force still applies.
+                    // A force applies only to the difference that the operator has seen, so the stored hold must be for
+                    // such a difference. The exception is a forced turn that a crash has interrupted: its state has no
+                    // hold, and the force still applies.
                     var isForced = context.isForced()
                             && (state.hasHold() ? hold.getReason() == HoldReason.CODE_DIFFERS : state.getWasForced());
                     var mayRepeat = context.isForced() && hold.getReason() == HoldReason.MISUSE;

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Finds the <i>site</i> of the wait that the current thread begins. For each method between the function and the wait, the site says which of its calls of
- * the next method is under way. So it survives most edits, but not one that adds, removes or swaps such calls. Thread-safe.
+ * Finds the <i>site</i> of the wait that the current thread begins. A site has one frame for each method between the function and the wait. A method
+ * may call the next one at several places, and the frame says which of these calls is under way. So a site survives most edits, but not one that
+ * adds, removes or swaps such calls. Thread-safe.
  *
  * <p>Journals store sites, so their hashes must not change. Otherwise a stored site would no longer match, and a later change of a duration would
  * hold the processes that are in that wait.
@@ -34,7 +35,7 @@ final class WaitSites {
         var isListed = false;
         for (var n = 1; n < stack.size(); n++) {
             var caller = stack.get(n);
-            // The JDK passes the elements of a list to the author's code.
+            // If the JDK passes the time to the author's code, as List.forEach does, it counts as an element of a list.
             isListed |= !frames.isEmpty()
                     && parameters.contains(0)
                     && caller.getDeclaringClass().getClassLoader() == null;

@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of the processes of one worker. It asks a process for them whenever they may have changed, and keeps a {@link TaskAttempt} for each. The
- * timer of a wait says whether its process has tasks, so the next worker finds them there.
+ * The tasks of the processes of one worker. This class asks a process for its tasks whenever they may have changed, and keeps a {@link TaskAttempt}
+ * for each. The timer of a wait says whether its process has tasks, so a worker that takes over finds those processes by searching the timers.
  *
  * <p>The public methods are thread-safe. All others run as tasks of {@link TurnHost#after}.
  */
@@ -124,7 +124,10 @@ public final class WorkerTasks implements Executor {
         });
     }
 
-    /** Continues after the worker has read its position, which another worker may have moved. */
+    /**
+     * Begins attempts again, after the worker has read its stored position. Another worker may have handled events in the meantime, so if
+     * {@code mayHaveTasks}, this searches the timers for processes with tasks.
+     */
     public void resume(String owner, boolean mayHaveTasks) {
         execute(() -> {
             isSuspended = false;
@@ -240,7 +243,7 @@ public final class WorkerTasks implements Executor {
         });
     }
 
-    /** Completes when the attempts of a process fit its state from this revision on. */
+    /** Reads the tasks of a process at this revision or a later one. Completes when the attempts have been updated to match them. */
     CompletableFuture<Void> refresh(String entity, long revision) {
         if (!byProcess.containsKey(entity)) open.incrementAndGet();
         var entry = byProcess.computeIfAbsent(entity, first -> new Entry());

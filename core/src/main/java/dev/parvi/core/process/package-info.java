@@ -3,8 +3,10 @@
  * for applications.
  *
  * <p>A process is an entity that runs its own function. Its history is its <i>journal</i>: the only record of the function's <i>calls</i>, which are
- * commands, queries, steps, waits and markers. A <i>step</i> is code of the user that calls another system. The function runs in <i>turns</i>. Each
- * turn replays it from its start, and goes on until a wait, the end, or a hundred further calls.
+ * commands, queries, steps, waits and markers. The <i>place</i> of a call is its index in the journal. A <i>step</i> is code of the user that calls
+ * another system. The function runs in <i>turns</i>. Each turn replays it from its start, and goes on until a wait, the end, or a hundred further
+ * calls. The replay <i>meets</i> a recorded call when the code makes that call again. A <i>rehearsal</i> is a replay in which nothing may take
+ * effect.
  *
  * <h2>One wire</h2>
  *
@@ -15,10 +17,11 @@
  *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process,
  *       a digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers. The entity is not read first: if the
  *       process exists already, this append is fenced ({@code NewProcesses}).
- *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
- *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal}, and adds
- *       an open one. {@code JournalEffects} stores it with the command {@code .Record}, as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
- *       for its key ({@link dev.parvi.core.outcomes}).
+ *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a
+ *       {@code TurnRunner} on a thread.
+ *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal},
+ *       and adds an open one. {@code JournalEffects} stores it with the command {@code .Record}, as the event <b>recorded</b>, and only then sends
+ *       the command. The receiver stores one outcome for its key ({@link dev.parvi.core.outcomes}).
  *   <li>{@code deposit} takes the same path. Its event <b>recorded</b> also has the outcome of {@code withdraw}.
  *   <li>The function returns. The event <b>ended</b> has the result and the last outcome, and {@code ReplyWait} answers the caller.
  * </ol>
@@ -33,7 +36,8 @@
  * <p>A step is a <i>task</i> if it has a limit or a long time limit, or comes from {@code startStep}. The turn only records the task, and ends with a
  * wait ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then
  * claims it, replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b>
- * ({@code TaskReports}). The function reads an outcome only after a wait has <i>closed</i> the task, so reports need not be ordered with turns.
+ * ({@code TaskReports}). A report may arrive during a turn. That does not affect the turn, because the function reads an outcome only after a wait
+ * has <i>closed</i> the task.
  *
  * <h2>The end of a run</h2>
  *
@@ -45,19 +49,20 @@
  * <h2>Failures</h2>
  *
  * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity
- * rejects it if there are more. A second runner can therefore only repeat open calls, with their keys.
+ * rejects the write if it has more records. A new call takes effect only after its record is stored. A second runner can therefore only repeat open
+ * calls, with their keys.
  *
  * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches
  * each turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event
- * that begins a turn counts as handled when the turn is over, and is the origin of its commands. Removals keep the outcomes of commands whose origin
- * is not handled yet, so an open call still finds its outcome. A held process is retried and listed like any held event. Most turns are already over
- * when the worker reads their events, and the worker then skips the delivery.
+ * that begins a turn counts as handled when the turn is over, and is the origin of its commands. A receiver keeps the outcome of a command at least
+ * until the origin is handled, so an open call that is sent again still finds its outcome. A held process is retried and listed like any held event.
+ * Most turns are already over when the worker reads their events, and the worker then skips the delivery.
  *
  * <h2>Changed code</h2>
  *
  * <p>A replay must make the recorded calls in their order, with at least as many compensations between them, and must be able to read their outcomes.
- * Nothing takes effect before it has met all of them. Otherwise the process is held, as it is for a bug, a limit or a misuse. All of these unwind the
- * function with a {@code Stop}, so only a decision of the business reaches it as a {@code Rejection}.
+ * Nothing takes effect before the replay has met all recorded calls. If the code differs, the process is held, as it is for a bug, a limit or a
+ * misuse. Parvi then unwinds the function with a {@code Stop}, so only a decision of the business reaches the function as a {@code Rejection}.
  *
  * <p>The time of a wait may differ, if {@code ChangedWaits} finds that it is still the same wait. The wait then keeps the deadline that is in the
  * state.
@@ -67,14 +72,14 @@
  * that is held; the next one then follows.
  *
  * <p>An operator can also <i>force</i> code that differs. The recorded calls that it has not made become <i>optional</i>: it may make them later, and
- * then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and {@code Compensations}
- * finds the recorded compensations that it lacks. {@code Cancellation} decides from when a function sees its cancellation.
+ * then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and
+ * {@code Compensations} finds the recorded compensations that it lacks. {@code Cancellation} decides from when a function sees its cancellation.
  *
  * <h2>The earlier form</h2>
  *
  * <p>A history without a journal has the <i>earlier form</i>. There, a turn is the delivery of the event <b>started</b> or <b>resumed</b>, and stores
  * its calls at its end. No node begins such a turn, but {@code DeliveryEffects} completes those that are under way. The process changes to the
- * journal between two turns. It has no name, so it keeps the earlier formulas for its keys and random numbers.
+ * journal between two turns. Its event <b>started</b> has no name, so the process keeps the earlier formulas for its keys and random numbers.
  */
 @NullMarked
 package dev.parvi.core.process;
