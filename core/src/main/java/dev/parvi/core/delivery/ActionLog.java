@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the <i>actions</i> of all deliveries of one event, which are their commands, timers and steps, and the results that the deliveries have
- * got. An action is stored before its effect or together with it. Each pair of a consumer and an entity has one log, whose appends fence deliveries
- * that run at the same time. A delivery without actions does not read the log. Not thread-safe.
+ * got. An action is stored before its effect or together with it. Each pair of a consumer and an entity has one log. An append fails if the log has
+ * grown since it was read, which fences deliveries that run at the same time. A delivery without actions does not read the log. Not thread-safe.
  */
 public final class ActionLog {
-    /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
+    /** The key of an entry is the revision of its event. This suffix is added if the consumer got the state in place of the event. */
     private static final String OF_START = "s";
 
     /** Stores limit an append. */
@@ -73,7 +73,8 @@ public final class ActionLog {
     }
 
     /**
-     * Returns the form of this event's key: shortened, with a name, or neither. A step has no method, so its action stores this form in that field.
+     * Returns the form of this event's key: shortened, with a name, or neither. A step has no method, so its action stores this form in the method
+     * field.
      */
     String formOfKey() {
         if (EventKeys.isShortened(context.key())) return StepRun.WITH_DIGEST;
@@ -87,7 +88,7 @@ public final class ActionLog {
                 action.getMethod().isEmpty() ? context.origin().name() : EventKeys.of(consumer, context.stored()));
     }
 
-    /** Returns the place of the event that an entry follows from. A damaged entry has none, and counts as the earliest. */
+    /** Returns the place (the stored revision) of the entry's event. Returns 0 for a damaged entry, so that the entry counts as the earliest. */
     public static long placeOf(Logs.Entry entry) {
         var revision = entry.event().getOutcome().getIdempotencyKey().replace(OF_START, "");
         return revision.isEmpty() ? 0 : new ShownRevision(Long.parseLong(revision)).place();
@@ -302,7 +303,7 @@ public final class ActionLog {
      * Starts to append one entry with the results and then the actions, as many as fit. If another delivery has appended meanwhile, nothing is
      * stored, and the log is read again.
      *
-     * @param carrier if there is only one action, its command, which may carry the entry to the receiver; otherwise null
+     * @param carrier sends the entry to the receiver, together with the command of the only action; null if the entry must be appended directly
      */
     void add(List<PlannedStep> actions, List<StepResult> added, @Nullable Carrier carrier) {
         var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of one delivery until they have outcomes. If a command differs from what an earlier delivery has sent, the delivery ends before
- * that command takes effect. Commands for the same entity are numbered, and are sent one after the other: if the receiver finds that a command
- * differs, the numbers of the later commands have changed too, and they must not be sent. A step ({@link StepRun}) is recorded and compared like a
- * command.
+ * that command takes effect. Commands for the same entity are numbered, and the number is part of the key. If the receiver finds that one command
+ * differs, the later commands may have other numbers than before, and could take effect twice. The commands for one entity are therefore sent one
+ * after the other. A step ({@link StepRun}) is recorded and compared like a command.
  *
  * <p>The methods of {@link DeliveryClient} are thread-safe. Only the worker calls the other methods.
  */
@@ -68,10 +68,10 @@ public final class CommandSender implements DeliveryClient {
     private volatile boolean waitsElsewhere;
     private volatile CompletableFuture<Void> news = Futures.done();
 
-    /** Why the delivery fails as soon as its steps have ended. */
+    /** The failure with which the delivery ends as soon as its running steps have ended, or null. */
     private @Nullable RuntimeException failed;
 
-    /** @param earlierRejections the rejections that the worker's position stores in place of their receivers, by idempotency key */
+    /** @param earlierRejections by idempotency key, the rejections that are in the worker's position because their receivers have not stored them */
     public CommandSender(
             WorkerHost host,
             EventConsumer<?> consumer,
@@ -167,7 +167,7 @@ public final class CommandSender implements DeliveryClient {
         return true;
     }
 
-    /** Returns whether the entity has stored such an event after the delivered one. Blocks. */
+    /** Returns whether the entity has stored an event of this kind after the delivered one. Blocks. */
     public boolean isFollowedBy(Predicate<Logs.Entry> kind) {
         return states.isFollowedBy(context.stored(), kind);
     }
@@ -176,7 +176,7 @@ public final class CommandSender implements DeliveryClient {
         return host;
     }
 
-    /** Returns the state of the entity at this place, which is not before the event. Blocks. */
+    /** Returns the state of the entity after the event at this place. The place must not be before the delivered event. Blocks. */
     public Message stateAt(long place) {
         return place == context.stored().revision()
                 ? state()

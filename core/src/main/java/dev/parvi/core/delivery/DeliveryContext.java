@@ -427,8 +427,9 @@ public final class DeliveryContext implements EventContext {
     EntityCommand keyed(EntityCommand command, String derived, String place) {
         var own = KeySpelling.unquoted(command.idempotencyKey());
         var isOwn = !own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX);
-        // Several events may share a key that the consumer has chosen, and any of them may send the command first. A
-        // command with such a key therefore gets no cause key from the event.
+        // The receiver names its events after the cause key. Several events may share a key that the consumer has
+        // chosen, and any of them may send the command first. A cause key from the event would make the names depend on
+        // that order, so a command with a chosen key gets none.
         var hasCause = EventKeys.isNamed(stored) && !place.isEmpty();
         var isNamedByProcess = consumer.type().isProcess() && command.causeKey().startsWith(stored.log() + "/");
         return command.withKey(isOwn ? command.idempotencyKey() : derived, false)

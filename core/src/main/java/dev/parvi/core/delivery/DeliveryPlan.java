@@ -23,7 +23,7 @@ final class DeliveryPlan {
     /** The name of a receiver whose reply was erased, so that this delivery did not get it; otherwise an empty string. */
     private String erased = "";
 
-    /** Whether an erased reply shows that an earlier delivery has handled the event, with the recorded actions. */
+    /** Whether an erased reply shows that an earlier delivery has handled the event. The recorded actions have then already taken effect. */
     private boolean wasHandled;
 
     private boolean hasExpired;
@@ -39,7 +39,10 @@ final class DeliveryPlan {
         return answers.unstored(intent.answersBefore()).isEmpty() && actions.contains(intent.action());
     }
 
-    /** Starts to record intents. Returns false if they must wait, because they may replace actions of an earlier delivery. */
+    /**
+     * Starts to record intents. A new action may be a replacement for a recorded action, so it must wait while a recorded action is not repeated or a
+     * reply is erased, unless the event is forced. Returns false if all intents must wait.
+     */
     boolean add(List<Intent> intents) {
         var mayAdd = mayAdd();
         if (isRepetition()
@@ -62,7 +65,7 @@ final class DeliveryPlan {
         return hasExpired || actions.startsAgain();
     }
 
-    /** Records that the event was handled, and that a reply to it has expired since. */
+    /** Records that an earlier delivery has handled the event, and that a reply which that delivery got has been removed since. */
     void onExpired() {
         hasExpired = true;
     }
@@ -85,8 +88,8 @@ final class DeliveryPlan {
         if (command.hasFinalOutcome()) taken.add(command.idempotencyKey());
         var lost = ErasedReply.in(outcome);
         if (lost.isPresent()) erased = command.entity();
-        // Several events may share a key that the consumer has chosen, so only a derived key proves that this event was
-        // handled.
+        // Several events may share a key that the consumer has chosen, so the erased reply may belong to another event.
+        // Only a derived key proves that this event was handled.
         wasHandled |= lost.equals(Optional.of(ErasedReply.HANDLED))
                 && isRepeated
                 && context.hasDerivedKey(command)
@@ -103,8 +106,9 @@ final class DeliveryPlan {
      */
     boolean isComplete() {
         var scheduled = context.scheduled();
-        // A change of a timer may depend on a reply, and the reply may be removed before a later delivery. The changes
-        // are therefore recorded if the delivery has got a stored reply.
+        // A change of a timer may depend on a reply, and the reply may be removed before a later delivery. That
+        // delivery could not compute the change again. The changes are therefore recorded if this delivery has got a
+        // stored reply.
         var recordsChanges = !taken.isEmpty() && !scheduled.isEmpty();
         if (!context.isForced()
                 && !wasHandled

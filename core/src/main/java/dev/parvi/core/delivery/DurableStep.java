@@ -91,7 +91,10 @@ public final class DurableStep<T> {
         return retry == null ? Retry.TIMEOUT_MAX : retry.timeout();
     }
 
-    /** Runs the code on this thread. Throws what does not count as an attempt: an error, an interruption, {@link StepWaits}, or a result that cannot be stored. */
+    /**
+     * Runs the code on this thread. An error, an interruption, a misuse of the context, {@link StepWaits} and a result that cannot be stored do not
+     * count as an attempt. The method throws in these cases.
+     */
     public Attempt run(int number) throws InterruptedException {
         return run(number, "");
     }
@@ -179,7 +182,7 @@ public final class DurableStep<T> {
         }
     }
 
-    /** Reports each primitive component that a readable result lacks. */
+    /** A stored result may lack a primitive component that its record class has now. Reports each such component as advice. */
     void advise(StepResult result, Consumer<String> onAdvice) {
         if (result.hasValue()) read(result, advice -> onAdvice.accept("the result of " + this + " " + advice));
     }

@@ -31,7 +31,7 @@ final class EntityCall {
     /**
      * What the calls of one delivery share.
      *
-     * @param earlierRejections the rejections that the worker's position stores in place of their receivers, by idempotency key
+     * @param earlierRejections by idempotency key, the rejections that are in the worker's position because their receivers have not stored them
      */
     record Scope(
             WorkerHost host,
@@ -59,7 +59,7 @@ final class EntityCall {
     private boolean isSlow;
     private String problem = "";
 
-    /** The keys with which the command has searched for its earlier outcome; none if it keeps its key. */
+    /** The keys that {@link #tryNextNumber} has given the command so far. Empty if the command keeps its original key. */
     private final Set<String> tried = new HashSet<>(0);
 
     /** The name under which the answer to a query is recorded, once it is asked. */
@@ -124,7 +124,8 @@ final class EntityCall {
     }
 
     /**
-     * Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of actions must be ready.
+     * Starts an attempt and returns null. If something must be recorded first, starts nothing and returns the intent to record. The log of actions
+     * must be ready.
      *
      * @param isAlone whether nothing else in the delivery needs the log. An attempt that carries its action blocks the log, so only such a command
      *     may carry it
@@ -165,8 +166,8 @@ final class EntityCall {
 
     /**
      * Takes the result of an attempt that has carried its action. Returns false if the action must first be stored separately. After an attempt
-     * without an outcome, the next attempt carries the action again: the earlier attempt may still be on its way, and a separate write would fence
-     * its append and so restart the receiver.
+     * without an outcome, the next attempt carries the action again, because the earlier attempt may still be under way. A separate write of the
+     * action would make the receiver's append for that attempt fail, and the receiver would then restart.
      */
     private boolean onCarried(CommandOutcome outcome) {
         isCarrying = false;
@@ -180,7 +181,8 @@ final class EntityCall {
     /**
      * Gives the command the next key to try. After an operator has forced the event, the commands may have another order than before. A command
      * therefore tries the recorded keys for its receiver in the order in which they were first sent, and then new keys. The receiver rejects a key
-     * that a different command has used. Keys with outcomes come first, so an unchanged command finds its earlier outcome.
+     * that a different command has used. In this order, the keys with outcomes come before the unused keys, so an unchanged command finds its earlier
+     * outcome.
      */
     private void tryNextNumber() {
         var receiver = command.entity();
@@ -220,8 +222,9 @@ final class EntityCall {
             question = scope.answers.nameOf(command);
             var recorded = scope.answers.recorded(question);
             isAnswerRecorded = recorded != null;
-            // The recorded answer has lost its content, because the receiver's type has got an option for removals
-            // since. The query is asked again. The new answer may differ, so it must not lead to other actions.
+            // The answer was recorded before the receiver's type allowed removals, and a removal has erased its content
+            // since. The query is therefore asked again. The new answer may differ, so it must not lead to other
+            // actions.
             if (recorded != null && recorded.getResultCase() == StepResult.ResultCase.RESULT_NOT_SET) {
                 scope.plan.onExpired();
                 send(now);
@@ -277,7 +280,10 @@ final class EntityCall {
         return attempt;
     }
 
-    /** Takes the result of an attempt that has ended. Returns it if it is the outcome, which the consumer has yet to get. */
+    /**
+     * Takes the result of an attempt that has ended. Returns the result if it is final; the caller then passes it to the consumer. Otherwise returns
+     * null.
+     */
     @Nullable
     CommandOutcome outcome(Moment now) {
         if (expiry != null && expiry.isDone()) onExpired(expiry, now);
@@ -312,8 +318,8 @@ final class EntityCall {
         var verdict = judged.join();
         if (command.method().isQuery()) askAgain(verdict);
         else if (verdict.wasHandled()) throw scope.plan.handledBefore();
-        // Several events may share a key that the consumer has chosen. The removed outcome may be recorded under
-        // another event, so the verdict does not prove that the command was never executed.
+        // The verdict covers only this event. Several events may share a key that the consumer has chosen, so the
+        // removed outcome may belong to another event. The command may therefore have been executed.
         else if (!context.hasDerivedKey(command) && scope.actions.isMissing(action()) && !context.isForced())
             throw new Withheld(
                     "the key of " + describe() + " has expired, and an earlier delivery may have executed it");

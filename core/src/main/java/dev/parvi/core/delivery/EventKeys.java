@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
  * The keys by which other systems recognize an event. A key contains the event's <i>name</i>, which survives a restore: if the restore loses the
  * event and its command is repeated, the new event has the same name. For an event without a name, the key contains the revision instead.
  *
- * <p>The idempotency keys of a consumer's commands always contain the revision, because stored outcomes have such keys. A restore loses these
- * outcomes together with the event. The name reaches the receiver in the command's {@linkplain dev.parvi.entity.EntityCommand#causeKey cause key}, so
- * the names of all events of a process derive from the command that has started the process.
+ * <p>The idempotency keys of a consumer's commands always contain the revision, because the outcomes that are already stored have such keys. These
+ * keys need not survive a restore: a restore that loses the event also loses the outcomes. A command passes the event's name on in its
+ * {@linkplain dev.parvi.entity.EntityCommand#causeKey cause key}, and the receiver derives the names of its own events from that key. The names of
+ * all events of a process therefore derive from the command that has started the process.
  */
 public final class EventKeys {
     /**

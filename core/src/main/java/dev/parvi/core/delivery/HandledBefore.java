@@ -4,8 +4,8 @@ import dev.parvi.core.timers.Schedule;
 import java.util.List;
 
 /**
- * Ends a delivery that needs a reply which was removed. A removal waits until the event is handled, so an earlier delivery has had all effects. Only
- * the changes of timers of that delivery must be applied again.
+ * Ends a delivery that needs a reply which was removed. A reply is removed only after the event that caused its command is handled. An earlier
+ * delivery has therefore had all its effects. Only the changes of timers of that delivery must be applied again.
  */
 final class HandledBefore extends RuntimeException {
     private final transient List<Schedule.Change> timers;

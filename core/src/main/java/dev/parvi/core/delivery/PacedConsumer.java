@@ -5,6 +5,6 @@ public interface PacedConsumer {
     /** Returns the number of deliveries that all workers together may run. Each worker may still run at least one delivery. */
     int deliveriesMax();
 
-    /** Returns why no delivery may start at the moment, as the rest of a sentence, or an empty string. */
+    /** Returns why no delivery may start at the moment, or an empty string. The text continues a sentence that begins with the name of the worker. */
     String pause();
 }

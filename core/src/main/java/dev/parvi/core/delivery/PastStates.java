@@ -23,8 +23,8 @@ public final class PastStates {
     private final AtomicBoolean hasReportedRemoval = new AtomicBoolean();
 
     /**
-     * The last state of recent entities, so that their next events need no read. A pipeline is not thread-safe, so a thread takes it out of the map
-     * while it uses it.
+     * The pipelines with the last states of recent entities, so that the next events of these entities need no read. A pipeline is not thread-safe,
+     * so a thread removes the pipeline from the map while using it.
      */
     private final Map<String, SoftReference<CommandPipeline<?, ?>>> kept =
             Collections.synchronizedMap(BoundedMaps.lastAdded(KEPT_MAX));
@@ -46,8 +46,8 @@ public final class PastStates {
     }
 
     /**
-     * Returns whether the entity has a later event of this kind. Events beyond the head may still be discarded, so the head is read first and ends
-     * the scan.
+     * Returns whether the entity has a later event of this kind. An event beyond the head of the log is not confirmed, and the store may still
+     * discard it. The scan therefore ends at the head.
      */
     boolean isFollowedBy(Logs.Entry event, Predicate<Logs.Entry> kind) {
         var found = new AtomicBoolean();
@@ -102,7 +102,10 @@ public final class PastStates {
         pipeline.replay(event.event().toBuilder().clearOutcome().build(), event.revision());
     }
 
-    /** Blocks until the read has ended. The host decides when the code of consumers runs, so the waiting thread is released by a task of the host. */
+    /**
+     * Blocks until the read has ended. The waiting thread then continues with code of a consumer, and the host decides when such code runs. A task of
+     * the host therefore releases the thread.
+     */
     private <T> T await(CompletableFuture<T> read) {
         return Failures.await(read.whenCompleteAsync((result, failure) -> {}, host::run));
     }

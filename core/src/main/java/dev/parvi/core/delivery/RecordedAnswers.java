@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the queries and lists of one delivery. An answer is recorded before anything that may depend on it takes effect, and no earlier:
- * a consumer that throws until another entity is ready must get a new answer at its next delivery. Only {@link #count} is thread-safe.
+ * The answers to the queries and lists of one delivery. An answer is recorded before anything that may depend on it takes effect. It is not recorded
+ * earlier, because later deliveries get the recorded answer. With an earlier record, a consumer that throws until another entity is ready would never
+ * see that entity change. Only {@link #count} is thread-safe.
  */
 final class RecordedAnswers {
     private final ActionLog actions;
@@ -45,8 +46,8 @@ final class RecordedAnswers {
     }
 
     /**
-     * Returns the name of the answer to a list. A log may have only the first page of a whole list. A whole list therefore has the same name as its
-     * first page, and finds that answer too.
+     * Returns the name of the answer to a list. A request for a whole list must find its answer even if the log has only the first page of the list.
+     * That request therefore gets the same name as a request for the first page.
      */
     String nameOf(ListQuery.Request list) {
         var parts = new ArrayList<Object>(List.of(list.type().name(), list.orderBy(), list.cursor(), list.pageLimit()));

@@ -37,7 +37,7 @@ final class ScheduledCommands {
     private static final char NAMED = '=';
     private static final String UNNAMED = "#";
 
-    /** The name of the results in the log of actions that are changes of timers. */
+    /** Changes of timers are stored as results in the log of actions. All these results have this name. */
     private static final String RECORDED = "@";
 
     private final String consumer;
@@ -168,8 +168,8 @@ final class ScheduledCommands {
 
     /**
      * Returns the commands that are scheduled so far, in the form in which deliveries are compared. Unnamed commands are renumbered first: each gets
-     * the number that it had in an earlier delivery, or else an unused number. The number is part of the key, so a command that took the number of
-     * another would push that other command to a new key, under which it would take effect again.
+     * the number that it had in an earlier delivery, or else an unused number. The number is part of the key. Without this renumbering, a new command
+     * could take the number of a repeated command. The repeated command would then get a new key, and take effect again.
      */
     synchronized List<PlannedStep> actions(Collection<PlannedStep> earlier) {
         if (changes.isEmpty()) return List.of();
@@ -232,9 +232,9 @@ final class ScheduledCommands {
             @Nullable CronTimes times) {}
 
     /**
-     * Returns the command with its key. Ids and names may contain any character, so the key has the length of the name to separate them. The key of a
-     * recurring command has no revision: an event may replace the command just as it is due, and the old and the new command must not both take
-     * effect for that time.
+     * Returns the command with its key. The key contains the entity's id and the timer's name, and both may contain any character. The key therefore
+     * also contains the length of the name, which shows where the id ends. An event may replace a recurring command just as it is due, and only one
+     * of the two commands may take effect for that time. The key of a recurring command therefore has no revision, so that both get the same key.
      */
     private EntityCommand keyed(String name, Scheduled scheduled) {
         if (scheduled.times != null) return keys.keyed(scheduled.command, keyOf(consumer, 0, entity, name), "");
@@ -253,8 +253,8 @@ final class ScheduledCommands {
     }
 
     /**
-     * Returns a name for an unnamed command. Only the commands to the same entity have the same order in each delivery, so they are numbered by
-     * receiver. The receiver's id could be too long for the index of a store, so the name contains a hash of the id.
+     * Returns a name for an unnamed command. Commands for different entities may have another order in each delivery, so commands are numbered
+     * separately for each receiver. The receiver's id could be too long for the index of a store, so the name contains a hash of the id.
      */
     private synchronized String nextName(EntityCommand command, Set<String> used) {
         var receiver = command.entity();

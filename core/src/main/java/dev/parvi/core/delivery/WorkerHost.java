@@ -88,7 +88,7 @@ public interface WorkerHost {
     /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
     default void onReplaced() {}
 
-    /** Returns how long the worker of an alarm may leave its position behind events that change no timer. Most events change none. */
+    /** Most events change no alarm. Returns how long the worker for alarms may wait before it stores a position that only passes such events. */
     default Duration alarmPositionLag() {
         return Duration.ofSeconds(5);
     }
@@ -122,7 +122,7 @@ public interface WorkerHost {
     default void beforeStep() {}
 
     /**
-     * Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. Running the returned task
+     * Runs code that may block, such as a consumer's code, outside of {@link dev.parvi.core.workers.Worker#advance}. Running the returned task
      * interrupts the code.
      */
     Runnable run(Runnable code);
@@ -161,7 +161,7 @@ public interface WorkerHost {
             return Activity.within(event.event().getTrace());
         }
 
-        /** Reports an event of a process that needs no delivery. {@link #onHandled} follows. */
+        /** Reports that the worker of a process or of alarms handles an event without a delivery. {@link #onHandled} follows. */
         default void onPassed(Logs.Entry event) {}
 
         default void onHandled() {}
@@ -172,10 +172,10 @@ public interface WorkerHost {
         /** Reports that the event of {@link #onHandled} was handled before the feed contained it. */
         default void onHandledEarly() {}
 
-        /** @param held the state of the entity after the failure, with the shown revision of its event */
+        /** @param held the record of the held entity after the failure; its revision is the shown revision of the failed event */
         default void onFailed(HeldEntity held, Throwable failure) {}
 
-        /** Reports the first answer to a command that its entity has rejected. */
+        /** Reports that a command was rejected. A repeated delivery reports the rejection again. */
         default void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {}
 
         /** Reports that the last attempt of a step has failed. */
@@ -230,7 +230,7 @@ public interface WorkerHost {
         /** Reports the progress of long work, in a sentence as for {@link #warn}. */
         default void inform(String sentence) {}
 
-        /** Reports that a part has completed a step. For events, this happens regularly, also if there are none. */
+        /** Reports that a part of the worker has made progress. {@link Part#EVENTS} is reported regularly, even if there are no events. */
         default void onProgress(Part part) {}
 
         /** Reports that a part has failed, and will be repeated. */

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>It removes its own timers. Each later start of the quarter repeats this step only.
  * </ol>
  *
- * <p>A worker that was replaced cannot damage a running part. It has read the part's head before step 1, and the worker that completed the division
- * has written to that log since, so its write is fenced. If an operator changes the quarter's position during the division, step 3 is fenced, and the
- * next attempt copies the change to the parts.
+ * <p>A worker that was replaced cannot damage a running part. It has read the head of the part's log in step 1. The worker that completed the
+ * division has written to that log since, so the write of the replaced worker is fenced. If an operator changes the quarter's position during the
+ * division, step 3 is fenced, and the next attempt copies the change to the parts.
  */
 final class Division {
     private static final int PAGE = 500;

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * the same key. A timer that recurs is then postponed to its next time. Not thread-safe.
  *
  * <p>An event may cancel or replace a timer. When a timer is due, the revision of its entity is therefore read from the store, and the timer waits
- * until all events up to it are handled. If the worker has delivered events of the entity, it has the handled revision to compare. Otherwise it waits
- * until the feed must contain the last event of the entity, and reads the feed to its end. The wait starts when the revision is read. It cannot start
- * at the time of the event, because that time is from another clock.
+ * until all events up to it are handled. If the worker has delivered events of the entity, it compares the last handled revision with the revision
+ * from the store. Otherwise it waits for the longest delay of the feed, after which the feed contains the entity's last event, and then reads the
+ * feed to its end. The time of that event is from another clock, so the wait starts when the revision is read, not at the time of the event.
  */
 final class DueTimers implements WorkerTimers {
     /** Limits the load after an outage, when many timers are late. */
@@ -80,7 +80,7 @@ final class DueTimers implements WorkerTimers {
     /** The number of changes of each timer that are not stored yet. */
     private final Map<Name, Integer> changing = new HashMap<>();
 
-    /** The timers whose changes were stored during the current request, which may still return them. */
+    /** The timers whose changes were stored during the current request. That request may still return the old versions of these timers. */
     private final Set<Name> changed = new HashSet<>();
 
     /** By entity, oldest first. */
@@ -111,7 +111,7 @@ final class DueTimers implements WorkerTimers {
         this.startedMillis = now.millis();
     }
 
-    /** The timers that the changes replace are not sent any more. */
+    /** Takes changes that will be stored. The timers that they cancel or replace are no longer sent. */
     @Override
     public void onChanging(List<Change> changes) {
         for (var change : changes) changing.merge(new Name(change.entity(), change.name()), 1, Integer::sum);
@@ -271,7 +271,7 @@ final class DueTimers implements WorkerTimers {
         /** The head of the worker's log of positions, read after the timer. */
         private long position;
 
-        /** The uptime after which a read of the feed contains these events. */
+        /** The uptime after which a read of the feed contains the events up to {@link #required}. */
         private long inFeedAt;
 
         private @Nullable EntityCommand command;
@@ -331,8 +331,9 @@ final class DueTimers implements WorkerTimers {
         }
 
         /**
-         * Returns whether the events that may cancel the timer are handled. Another worker that is repeating old events may have stored the timer.
-         * The timer therefore also waits until this worker has caught up with the stored position.
+         * Returns whether the events that may cancel the timer are handled. Another worker that repeats old events may have stored the timer again,
+         * although this worker has already handled its cancellation. That write has advanced the log of positions. The timer therefore also waits
+         * until this worker has read that log up to {@link #position}.
          */
         private boolean isHandled() {
             var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
@@ -416,8 +417,8 @@ final class DueTimers implements WorkerTimers {
         }
 
         /**
-         * Returns a pause as long as the time since the command could first be sent, within the bounds. That time therefore doubles with each
-         * attempt.
+         * Returns a pause that equals the time since the command could first be sent, limited by the bounds. Each pause adds to that time, so the
+         * pause doubles with each attempt.
          */
         private Duration pause(Duration min, Duration max, Moment now) {
             var since = now.millis() - Math.max(scheduledMillis(), startedMillis);

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
  * event anyway, so any hint may be dropped, and a failed read is not repeated. Not thread-safe.
  *
  * <p>A read begins with the event that the feed would deliver next for the entity, which keeps the order. It ends with the hinted revision, because a
- * later event may not be acknowledged yet, and a backup's cut could then contain the effects of that event without the event.
+ * later event may not be acknowledged yet. A backup may lack an event that is not acknowledged. If such an event were delivered, the backup could
+ * contain its effects without the event.
  *
- * <p>A worker that cannot keep up ignores hints for a while. Early reads would add to its load, and new events would pass older ones in the feed.
+ * <p>A worker that cannot keep up ignores hints for a while. Early reads would add to its load, and new events would overtake the older events that
+ * wait in the feed.
  */
 final class EarlyReads {
     private static final int READS_MAX = 16;
@@ -103,8 +105,8 @@ final class EarlyReads {
     }
 
     /**
-     * Returns the events, or no events if their type has had an import. Only the hinted event is known to be from a node, so the events before it may
-     * be imported. Imported events must not be delivered early, because they stop the consumer when the feed contains them.
+     * Returns the events, or no events while their type is marked as imported. A hint comes from a node, so the hinted event is not imported, but the
+     * events before it may be. An import stops the consumer instead of delivering the imported events, and an early read must not bypass that stop.
      */
     private CompletableFuture<List<Logs.Entry>> unlessImported(List<Logs.Entry> events) {
         return new Positions(host.store()).isImported(type).thenApply(isImported -> isImported ? List.of() : events);

@@ -25,7 +25,7 @@ final class EventsAhead {
      * and {@code settled} are shown revisions.
      *
      * @param settled the last event that is handled or that the position lists as waiting, 0 if there is none
-     * @param takenAt an uptime at which the last event was stored already
+     * @param takenAt an uptime by which the last event had been stored
      */
     private record Taken(long last, long settled, long takenAt) {}
 
@@ -66,15 +66,15 @@ final class EventsAhead {
                 && event.revision() <= new ShownRevision(taken.last).place();
     }
 
-    /** Takes an event that the cursor passes. */
+    /** Takes an event from the feed. Removes the entity's entry if the feed has reached its last early event, and otherwise settles the entry. */
     void onFed(Logs.Entry event) {
         if (event.revision() >= lastOf(event.log())) remove(event.log());
         else settle(event.log());
     }
 
     /**
-     * Removes the entries that were taken before this uptime. The feed has delivered all events that were stored before then, so no later page would
-     * remove these entries.
+     * Removes the entries that were taken before this uptime. The worker has read all events that were stored before then. No later page contains the
+     * events of these entries, so {@link #onFed} would never remove them.
      */
     void expire(long storedBefore) {
         while (!byEntity.isEmpty()) {

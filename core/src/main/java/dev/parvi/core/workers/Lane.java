@@ -62,19 +62,19 @@ final class Lane {
     /** What a lane waits for. */
     sealed interface State {}
 
-    /** For its turn. */
+    /** The lane waits for its turn. */
     record Ready() implements State {}
 
-    /** For events from the history of the entity. */
+    /** The lane waits for events from the history of the entity. */
     record Reading(long to, CompletableFuture<List<Logs.Entry>> events) implements State {}
 
-    /** For the consumer. */
+    /** The lane waits for the consumer. */
     record Delivering(Delivery delivery) implements State {}
 
-    /** For the permit of a step, or for the end of its pause. */
+    /** The lane waits for the permit of a step, for the end of a step's pause, or for room in a mailbox. */
     record Waiting() implements State {}
 
-    /** For the next attempt at this time, or for an operator if it is 0. */
+    /** The lane waits for the next attempt at this time, or for an operator if the time is 0. */
     record Failed(long retryMillis) implements State {}
 
     Lane(String entity, long next) {
@@ -245,8 +245,8 @@ final class Lane {
 
     void onFailed(Throwable cause, Moment now) {
         var event = first();
-        // The next release of a process may differ in a way that the operator has not accepted, so a forced turn is no
-        // longer forced after it has failed.
+        // By forcing a turn of a process, an operator accepts how the current release differs from the journal. A retry
+        // may run a later release with other differences, so a turn is no longer forced after it has failed.
         if (event != null && ProcessEvents.beginsTurn(StoredCalls.eventIn(event))) isForced = false;
         events.clear();
         attempts++;

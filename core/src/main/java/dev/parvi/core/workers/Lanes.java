@@ -67,8 +67,8 @@ final class Lanes {
     private final List<Lane> active = new ArrayList<>();
 
     /**
-     * The pages that the position has not passed yet, oldest first. The feed has their events after the position's cursor, so the position does not
-     * list their lanes.
+     * The pages that the position has not passed yet, oldest first. Their events come after the position's cursor, so the feed delivers them again
+     * after a restart. The position therefore need not list their lanes.
      */
     private final ArrayDeque<OpenPage> pages = new ArrayDeque<>();
 
@@ -132,7 +132,8 @@ final class Lanes {
     private record OpenPage(String next, long until, boolean hasEvents, Set<Lane> busy) {}
 
     /**
-     * Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it.
+     * Takes the events of a page. A damaged event has no content, so its lane later reads it from the history. The lane thus delivers the earlier
+     * events of the entity first, and then fails at the damaged event.
      *
      * @param until the uptime after which the position no longer waits for the deliveries of the page, and lists their lanes instead
      */
@@ -180,8 +181,8 @@ final class Lanes {
     }
 
     /**
-     * Returns whether the event has not been taken before. An event that was taken early is recorded as handled here. If its delivery has not
-     * succeeded yet, its lane still has it.
+     * Returns whether the event has not been taken before. If the event was taken early, this method records it as handled. That is safe even if its
+     * delivery has not succeeded yet, because its lane then still has the event.
      */
     private boolean isNew(Logs.Entry event) {
         if (ahead.contains(event)) handled.merge(event.log(), event.revision(), Math::max);
@@ -276,13 +277,15 @@ final class Lanes {
             if (lane.asksAgain()) sender.askAgain();
             lane.enter(new Lane.Delivering(new Delivery(host, sender, lane.isForced(), now)));
         }
-        // A new delivery has a time limit, which only the next call of advance returns to the host.
+        // A new delivery has a time limit, but the host gets that limit only as the result of advance. The wake-up
+        // causes another call of advance.
         host.wake();
     }
 
     /**
      * Counts the next events as handled without a delivery. Most events of a process belong to a turn that is over when the feed contains them, so
-     * they need neither a thread nor a request to the owner of the process. The worker of an alarm passes all its events.
+     * they need neither a thread nor a request to the owner of the process. The worker for alarms only updates timers, so none of its events needs a
+     * delivery.
      */
     private void pass(Lane lane, int events, Moment now) {
         for (var n = 0; n < events; n++) {
@@ -386,7 +389,7 @@ final class Lanes {
         return pages.stream().anyMatch(page -> !page.busy.isEmpty());
     }
 
-    /** Returns the uptime at which the oldest page has waited long enough. */
+    /** Returns the uptime after which the position no longer waits for the deliveries of the oldest page, or 0 if no page is open. */
     long waitsUntil() {
         return pages.isEmpty() ? 0 : pages.getFirst().until;
     }

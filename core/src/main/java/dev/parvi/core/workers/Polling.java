@@ -9,8 +9,8 @@ final class Polling {
     private static final long QUIET_MILLIS = 1_000;
 
     /**
-     * How long a worker keeps the usual interval after its last activity. A delayed feed advances only while it is read, so this exceeds the longest
-     * delay.
+     * How long a worker keeps the usual interval after its last activity. A delayed feed advances only while it is read, so fewer reads would delay a
+     * new event further. This time therefore exceeds the longest delay of the feed.
      */
     private static final long ACTIVE_MILLIS = DeliveryStore.FEED_DELAY_MAX.toMillis() * 3 / 2;
 

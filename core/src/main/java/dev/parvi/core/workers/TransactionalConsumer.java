@@ -18,7 +18,7 @@ public interface TransactionalConsumer {
     /**
      * Begins a session. No earlier session of the same worker has an effect after this method has returned, on whatever node it runs.
      *
-     * @param worker identifies the worker among those of this consumer
+     * @param worker identifies the worker among the workers of this consumer
      */
     Session begin(String worker);
 
@@ -30,7 +30,7 @@ public interface TransactionalConsumer {
         /**
          * Finds the events that were handled but are not covered by the position. Called before the first delivery.
          *
-         * @param mark the mark in the position; the default if events must be handled although they were handled before
+         * @param mark the mark in the position; the default instance if events that were already handled must be handled again
          * @return the mark to store before the first delivery
          */
         TopicMark resume(TopicMark mark);

@@ -30,7 +30,7 @@ public final class Worker implements WorkerLoop {
 
     /**
      * How long a worker that stops waits for its running deliveries. The next worker cannot start meanwhile, so the events of the other entities are
-     * delayed as long.
+     * delayed until this wait ends.
      */
     public static final Duration STOP_MAX = Duration.ofSeconds(15);
 

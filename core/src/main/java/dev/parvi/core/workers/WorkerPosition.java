@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the stored position of a worker and the changes of timers since then. Decides when to store the next position, and builds it. Not thread-safe. */
+/**
+ * Holds the stored position of a worker and the changes of timers since then. Decides when to store the next position, and builds it. Not
+ * thread-safe.
+ */
 final class WorkerPosition {
-    /** A store may delete the feed behind an old cursor, so the cursor is stored even if there are no events. */
+    /** A store may delete old parts of its feed, which makes an old cursor invalid. The cursor is therefore stored this often even without events. */
     private static final Duration STORED_EVERY = Duration.ofMinutes(1);
 
     /** A worker that is behind stores its cursor more often. Otherwise each failure of a busy store would undo its progress. */
@@ -142,7 +145,10 @@ final class WorkerPosition {
         storedAt = now.uptime();
     }
 
-    /** Stores that the consumer is stopped. Otherwise a cursor beyond the end of a restored store would become valid again as the store grows. */
+    /**
+     * Stores that the consumer is stopped because its cursor is lost. After a restore, the cursor may be beyond the end of the feed. It would become
+     * valid again as the store grows, and without the stored stop, the consumer would then skip the new events before the cursor.
+     */
     CompletableFuture<Boolean> writeStop(DeliveryStore.CursorLost lost) {
         // Alarms are computed from the current states, so their worker needs no operator. It continues from the end of
         // the feed, and a position without alarm progress makes it begin a new pass over the entities.

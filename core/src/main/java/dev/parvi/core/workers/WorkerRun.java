@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * Follows the feed from one stored position, until the {@link Worker} must read its position again. Not thread-safe.
  *
  * <p>A run repeats these steps: read a page, wait for its deliveries, store the position if it is due, and check that the position is still this
- * worker's. Deliveries and timers continue during all steps. A hint ends the wait for deliveries, and the position then stays behind until the
- * deliveries have ended.
+ * worker's. Deliveries and timers continue during all steps. A hint ends the wait for deliveries, so that the next page is read sooner. The position
+ * still passes a page only when the deliveries of that page have ended or are slow.
  */
 final class WorkerRun {
     static final int PAGE = 500;
 
-    /** A delivery that takes longer no longer delays the events of other entities. */
+    /** The worker waits at most this long for the deliveries of a page, so that a slow delivery does not delay the events of other entities. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     /** How often the worker checks whether an operator has changed the position. */
@@ -45,7 +45,10 @@ final class WorkerRun {
     /** An operator is more likely to change the position while an entity is held or the consumer is stopped. */
     static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
 
-    /** Each position lists the early events of the last several seconds again. The longer that list is, the longer the next position waits. */
+    /**
+     * Each position repeats the list of events that were delivered early in the last several seconds, so frequent writes are costly. The next write
+     * therefore waits one millisecond for every 8 bytes of that list, up to {@link #AHEAD_MILLIS_MAX}.
+     */
     private static final int AHEAD_BYTES_PER_MILLI = 8;
 
     private static final int AHEAD_MILLIS_MAX = 1_000;
@@ -170,7 +173,10 @@ final class WorkerRun {
         else cycle.await(page(now), Consumer::accept);
     }
 
-    /** Reads a page, and returns the next step. An import is marked before its first event is stored, so the mark is read after the page. */
+    /**
+     * Reads a page, and returns the next step. An import marks its entity type before it stores the first event. The mark is read after the page, so
+     * the worker sees the mark whenever the page has an imported event.
+     */
     private CompletableFuture<Consumer<Moment>> page(Moment begun) {
         return host.store()
                 .feed(number, type, cursor, PAGE)
@@ -185,8 +191,9 @@ final class WorkerRun {
     }
 
     private void onLost(DeliveryStore.CursorLost lost, Moment now) {
-        // If a read of this run has succeeded, a failover has lost the cursor since. The stored cursor is older, so the
-        // new server may still have it.
+        // If a read of this run has succeeded, the cursor was valid, and a failover has lost it since. The stored
+        // cursor is older and may still be valid on the new server, so the worker tries the stored cursor before it
+        // stops.
         if (isCursorValid) cycle.reload(now);
         else cycle.await(position.writeStop(lost), (any, later) -> cycle.reload(later));
     }

@@ -64,9 +64,10 @@ record WorkerStart(
                         || stored.get().getStage() == Stage.DIVIDED
                         || !stored.get().getStopped().isEmpty()))
             return CompletableFuture.completedFuture(stored.get());
-        // A first position is stored at once, because all later events belong to this consumer. An existing position is
-        // stored again to fence earlier workers: the new session may abort events that an earlier worker counts as
-        // handled, so that worker must not store its position any more.
+        // A new consumer may start at the current end of the feed. Its first position is stored at once, so that a
+        // restart does not choose a later end and skip events. An existing position is stored again to fence earlier
+        // workers: the new session may abort events that an earlier worker counts as handled, so that worker must not
+        // store its position any more.
         var begun = stored.isPresent() ? write(log, stored.get()) : first(consumer, host);
         return begun.thenCompose(position -> call(consumer, host, () -> session.resume(position.getMark()))
                 .thenCompose(
@@ -74,8 +75,9 @@ record WorkerStart(
     }
 
     /**
-     * Stores the start of a new pass over the alarms, if their code or role has changed. This must happen before the worker moves any timer.
-     * Otherwise a worker with the earlier code would mistake the moved timers for its own.
+     * Stores the start of a new pass over the alarms, if the code of the alarms or the role of the store has changed. This must happen before the
+     * worker moves any timer. Otherwise the position would still show a pass of the earlier code, and a worker with that code would not compute the
+     * moved timers again.
      */
     private static CompletableFuture<ConsumerPosition> withAlarmPass(
             EventConsumer<?> consumer, int number, WorkerHost host, PositionLog log, ConsumerPosition position) {

@@ -3,13 +3,13 @@
  * consumer's: a {@link dev.parvi.core.workers.Worker} takes the time as an argument, and its {@link dev.parvi.core.delivery.WorkerHost} runs
  * everything else. Nodes, the testkit and the simulation therefore run the same code. Not for applications.
  *
- * <p><b>The parts of a worker.</b> {@code Worker} reads the stored position, and starts again from there after a failure. {@code WorkerRun} follows the
- * feed, {@code WorkerPosition} stores its progress, and {@code WorkerCycle} holds what the worker waits for.
+ * <p><b>The parts of a worker.</b> {@code Worker} reads the stored position, and starts again from there after a failure. {@code WorkerRun} follows
+ * the feed, {@code WorkerPosition} stores its progress, and {@code WorkerCycle} holds what the worker waits for.
  *
- * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker reads a
- * page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
- * dev.parvi.core.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
- * A hint lets it read further pages meanwhile.
+ * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker
+ * reads a page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a
+ * {@link dev.parvi.core.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its
+ * position. A hint lets the worker read further pages while deliveries still run.
  *
  * <p><b>Hints</b> notify a worker that an event was stored. They affect when the worker reads the feed ({@code Polling}), and may be lost, repeated
  * or late.
@@ -18,10 +18,11 @@
  * ({@code EarlyReads}), unless hints have carried these events. The read begins after the last handled event of the entity. If the worker has no
  * record of that event, it asks the store which event the feed has next. A lane therefore gets what the feed would give it, only sooner. The cursor
  * does not move. The position lists these events until the feed has passed them ({@code EventsAhead}). An event is acknowledged before its hint is
- * sent, so if a backup's cut contains a command, an outcome or a step of the event's delivery, it contains the event too.
+ * sent, and so before its early delivery has any effect. A backup that contains a command, an outcome or a step of that delivery therefore contains
+ * the event too.
  *
- * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event that
- * fails or is slow. Such a lane reads its later events from the history of the entity.
+ * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event
+ * that fails or is slow. Such a lane reads its later events from the history of the entity.
  *
  * <p><b>Repetition.</b> Any event may be delivered again, also by two workers at once. Commands have the same keys each time, and their receivers
  * store the first outcome ({@link dev.parvi.core.outcomes}). A receiver notices if a command has other content, but not if the command goes to
