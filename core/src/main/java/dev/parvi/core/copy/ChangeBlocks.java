@@ -34,8 +34,8 @@ final class ChangeBlocks {
     private final Consumer<ExportBlock> out;
 
     /**
-     * Snapshots that are newer than the events read from the feed so far, by entity. They are kept here because the store may have replaced them when
-     * the feed reaches their revisions.
+     * Snapshots that are newer than the events read from the feed so far, by entity. Each is written when the feed reaches its revision. The store
+     * may have replaced the snapshot by then, so it is kept here.
      */
     private final Map<String, ExportedSnapshot> ahead = new HashMap<>();
 

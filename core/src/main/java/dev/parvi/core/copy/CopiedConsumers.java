@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides which consumers of a complete copy run. Until then, the {@link ImportGuards} stop all of them. */
+/** Decides which consumers run once a copy is complete. While it is incomplete, the {@link ImportGuards} stop all consumers. */
 public final class CopiedConsumers {
     private CopiedConsumers() {}
 
@@ -65,8 +65,8 @@ public final class CopiedConsumers {
 
     /** Returns the consumers that are no longer deployed. Their backlogs grow without end, so no copy includes their positions. */
     private static List<String> others(ConsumerCatalog catalog, List<String> restored) {
-        // If the catalog may lack consumers that only have a position, a node searches the store for positions. It
-        // would mistake the stopped positions for consumers that are missing, so none are written.
+        // Without this flag, the catalog may be incomplete, and a node searches the store for positions to find further
+        // consumers. It would mistake stopped positions for such consumers. So no consumer is returned and stopped.
         if (!catalog.getHasPositions()) return List.of();
         return Stream.concat(
                         catalog.getFormerList().stream(),

@@ -16,7 +16,7 @@ public final class CopiedLogs {
 
     private CopiedLogs() {}
 
-    /** Returns whether the id is that of an entity with this prefix, or of a log about one. */
+    /** Returns whether the id names an entity with this prefix, or a log about such an entity. */
     static boolean isCopied(String id, String prefix) {
         return DataKind.of(id).copy() == DataKind.Copy.ENTRIES
                 && DataKind.entityOf(id).startsWith(prefix);

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry of one copy among the {@link Copies} of its store. While the copy takes cuts, the entry keeps nodes from removing data that the copy does
- * not have yet. A backup or standby also records the time of its last cut, which removals by age respect. Thread-safe.
+ * not have yet. A backup or standby also records the time of its last cut. Removals by age spare the data after that time, even while the copy does
+ * not run. Thread-safe.
  */
 public final class CopyClaim implements AutoCloseable {
     private static final Duration REPORTED_EVERY = Duration.ofSeconds(5);

@@ -142,7 +142,7 @@ public final class ExportFile {
             }
         }
 
-        /** Returns the number of bytes of the blocks read so far. */
+        /** Returns the position in the file after the last block that was read. */
         long position() {
             return position;
         }

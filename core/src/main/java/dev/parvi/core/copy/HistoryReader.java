@@ -55,8 +55,9 @@ final class HistoryReader {
     }
 
     /**
-     * Called if a read has returned no events below the listed head, which has two possible causes. If the last events were never acknowledged, the
-     * store may have discarded them, and the head is lower now. Otherwise they were deleted on purpose, and an import may treat them as deleted too.
+     * Reads the head again, after a read has found no events although the listed head is not reached. The store may have discarded last events that
+     * were never acknowledged, and the head is then lower now. If the head is unchanged, the events were deleted on purpose, and an import may treat
+     * them as deleted too.
      */
     private void confirmHead() {
         head = Math.min(head, StoreRetries.get(() -> store.head(extent.entity())));

@@ -92,7 +92,10 @@ public final class Import {
         }
     }
 
-    /** Returns the role of the target during the import. An empty target is closed to nodes until the import ends; a target with entities stays open. */
+    /**
+     * Returns the role of the target during the import. An empty target is closed to nodes until the import ends. The target stays open if it has
+     * entities with the prefix, or if the export has no cut.
+     */
     private StoredRole begin(String name, ExportHeader header, String wanted) {
         if (header.getIsBackup())
             throw new TransferFailure(name + " is one file of a backup: give its folder to parvi restore");

@@ -54,7 +54,10 @@ public final class ImportGuards {
         return known.role().getWasPaused() ? RoleChanges.paused(open) : open;
     }
 
-    /** Call it before each append. The first call for a type stops its consumers and invalidates its indexes, so types that get no events keep both. */
+    /**
+     * Call it before each append. The first call for a type stops its consumers and invalidates its indexes. Types that get no events are not
+     * affected.
+     */
     public void beforeAppend(String log) {
         var type = EntityName.parse(log).type();
         if (!DataKind.isEntity(log) || type.isEmpty()) return;

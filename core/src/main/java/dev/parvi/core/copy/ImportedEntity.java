@@ -55,12 +55,12 @@ public final class ImportedEntity {
     private long gatheredBytes;
 
     /**
-     * @param isSame whether the target has no other history than that of the export
+     * @param isSame whether the history in the target, if any, is known to agree with the export
      * @param beforeAppend called before each append; it is never called if the target already has all events
      */
     ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
-        // Any store may have its own entries about a topic, and only the last entry counts. So these logs are not
-        // compared.
+        // The target may have written its own entries to the log of a topic, so the two logs may differ. Only the last
+        // entry counts, so the difference is harmless, and these logs are not compared.
         this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
         this.beforeAppend = beforeAppend;
         this.target = target;
@@ -125,8 +125,8 @@ public final class ImportedEntity {
     }
 
     /**
-     * Reads the head of the target, once. If the block continues a history, the earlier blocks were already compared with the target, so no check is
-     * needed.
+     * Reads the head of the target, once. If the block continues a history, the earlier blocks were already compared with the target, so the
+     * histories count as equal.
      */
     private void readHead(ExportedEvents first) {
         if (head >= 0) return;
@@ -142,8 +142,8 @@ public final class ImportedEntity {
         for (var event : block.getEventsList()) add(event);
         flush();
         if (block.getEnds() && !isSame) requireSame(reached);
-        // If the target has later events than the export, it does not need the export's snapshot. It may even have
-        // deleted the events whose data the snapshot contains.
+        // If the target has later events than the export, it may have deleted data that the export's snapshot still
+        // contains. It does not need that snapshot either, so the snapshot is not saved.
         if (block.hasSnapshot() && head == reached) save(block.getSnapshot());
     }
 
@@ -188,7 +188,9 @@ public final class ImportedEntity {
         head = append.lastRevision();
     }
 
-    /** The export lacks the events up to this revision, because they were deleted. Revisions are never reused, so the target skips these revisions. */
+    /**
+     * The export lacks the events up to this revision, because they were deleted. Revisions are never reused, so the target skips these revisions.
+     */
     private void addDeleted(long revision) {
         writer = FILLER;
         record = ByteString.EMPTY;
@@ -208,8 +210,9 @@ public final class ImportedEntity {
     }
 
     /**
-     * Throws {@link TransferFailure} unless the target has the same event as the export at this revision. Every writer has seen all earlier events,
-     * so histories that agree at one revision also agree before it. If the target has deleted the event, there is nothing to compare or to protect.
+     * Throws {@link TransferFailure} unless the target has the same event as the export at this revision. Each event names its writer, and that
+     * writer had seen all earlier events. So histories that agree at one revision also agree before it. If the target has deleted the event, there is
+     * nothing to compare or to protect.
      */
     private void requireSame(long revision) {
         var there = StoreRetries.event(target, entity, revision);

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /**
  * Records the generations that were taken on this machine, as empty files. Two restores must not take the same generation, but an export or a
- * read-only backup cannot record which are taken. Generations count minutes of the clock, so a file matters only for minutes, and the folder for
- * temporary files keeps it long enough.
+ * read-only backup cannot record which are taken. A generation is a count of minutes of the clock, so a restore that starts some minutes later gets a
+ * greater generation anyway. A file is therefore needed only for minutes, and the folder for temporary files keeps it long enough.
  */
 final class MachineGenerations {
     private MachineGenerations() {}

@@ -55,8 +55,8 @@ final class OlderExports {
     }
 
     /**
-     * If a cut does not list its pending imports, infers them from the target. The copy must be complete, because it marks each type that has got
-     * events.
+     * If a cut does not list its pending imports, infers them from the target. Copying gives an import mark to each type that gets events, and this
+     * method looks for these marks. So the copy must be complete.
      *
      * @param catalog the catalog of the source
      */
@@ -97,8 +97,8 @@ final class OlderExports {
         return Optional.of(PendingImport.newBuilder()
                 .setEntityType(type)
                 .setStopsAll(!stops.contains(""))
-                // The import of an export also stops consumers, but only the import of a journal has an end. The
-                // generation distinguishes them, because only the import of an export begins one.
+                // Imports of exports and of journals both stop consumers, but only the import of a journal has an end.
+                // The import of an export begins a new generation, so generation 0 indicates a journal.
                 .setHasEnd(hasJournal && (stops.isEmpty() || cut.getGeneration() == 0))
                 .build());
     }
@@ -132,8 +132,8 @@ final class OlderExports {
             for (var worker : Workers.quarters())
                 millis = Math.min(millis, firstMillis(new StoreAdapter(store), worker, type, mark.getEnd()) - 1);
         } catch (DeliveryStore.CursorLost lost) {
-            // The source's own feed no longer has the end of the import, so its consumers get only later events. The
-            // same then holds in the copy.
+            // The source's own feed no longer has the end of the import, so its consumers cannot start there. The end
+            // is dropped, so that the consumers of the copy behave in the same way.
             return mark.toBuilder().clearEnd().build();
         }
         return mark.toBuilder().setServedUntilMillis(millis).build();

@@ -48,16 +48,16 @@ final class ProgressReader {
     private static final int BLOCK_BYTES = 4 << 20;
 
     /**
-     * How long a cut first spends on the backlog of one worker. A longer backlog is read during several cuts, which keep the worker's previous
-     * position.
+     * How long a cut scans the backlog of one worker. If that is not enough, the following cuts continue the scan, each with more time. Until the
+     * scan is complete, the copy keeps the worker's previous position.
      */
     private static final long SCAN_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final int SCAN_FACTOR_MAX = 8;
 
     /**
-     * A timer that was sent is removed from the copy only when all timers of its worker are read again. That happens after this number of changes,
-     * plus one change for each timer at the last complete read.
+     * A timer that was sent is removed from the copy only when all timers of its worker are read again. They are read again when the changes since
+     * the last complete read exceed this number plus the number of timers that it found.
      */
     private static final int CHANGES_MIN = 10_000;
 
@@ -80,8 +80,8 @@ final class ProgressReader {
     private PendingImports writtenImports = PendingImports.getDefaultInstance();
 
     /**
-     * Each worker takes several reads of the store, so {@code threads} reads many workers at once. The blocks of different workers may come in any
-     * order.
+     * Copying one worker takes several reads of the store, so the pool {@code threads} copies many workers at once. The blocks of different workers
+     * may come in any order.
      */
     ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host, WorkerPool threads) {
         this.threads = threads;
@@ -123,7 +123,8 @@ final class ProgressReader {
                     .setHasEnd(!mark.getEnd().isEmpty())
                     .setServedUntilMillis(mark.getServedUntilMillis());
         });
-        // A backup stores a cut at once only if a block precedes it. So each new pending import gets an empty block.
+        // A backup may skip a cut if no block was written since the last cut. A new pending import must be stored at
+        // once, so an empty block is written for it.
         for (var pending : all.getPendingList())
             if (!writtenImports.getPendingList().contains(pending))
                 out.accept(ExportBlock.newBuilder()
@@ -209,8 +210,8 @@ final class ProgressReader {
             var position = Objects.requireNonNull(imports.get(type)).isOpen() ? Optional.of(stopped(stored)) : stored;
             if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
             isDivided = Positions.isDivided(position);
-            // A quarter removes its timers after it is divided into parts. If that happened while the timers were read,
-            // some may be missing, so the division is checked again.
+            // The worker of a quarter can be divided into smaller workers, and then removes its timers. If that
+            // happened while the timers were read, some may be missing, so the division is checked again.
             if (!isDivided && writeTimers() && !Workers.isPart(worker))
                 isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
             known = log.positionRevision();
@@ -218,7 +219,7 @@ final class ProgressReader {
         }
 
         /**
-         * Returns the position stopped, as the first worker after an import will store it. If it were not stopped, its backlog would list all
+         * Marks the position as stopped, as the first worker after an import will do. Without that mark, the backlog of the position would list all
          * imported entities.
          */
         private static ConsumerPosition stopped(Optional<ConsumerPosition> stored) {
@@ -236,7 +237,7 @@ final class ProgressReader {
             return changed == null || !changed.isEmpty();
         }
 
-        /** Returns the entities whose timers have changed since the known position, or null if the log does not have them all. */
+        /** Returns the entities whose timers have changed since the known position, or null if the log does not name all these entities. */
         private @Nullable Set<String> changedTimers() {
             var entities = new LinkedHashSet<String>();
             var next = known + 1;

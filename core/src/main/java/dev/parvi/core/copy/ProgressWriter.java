@@ -85,7 +85,7 @@ final class ProgressWriter {
 
     /** Keeps the position until {@link #flush}. */
     void add(ExportedProgress block) {
-        // A block without a consumer has no content. It only makes a backup store a cut with a new pending import.
+        // A block without a consumer has no content. It is written only so that a backup does not skip a cut.
         if (block.getConsumer().isEmpty()) return;
         var log = new PositionLog(logs, block.getConsumer(), block.getWorker());
         if (block.hasPosition()) pending.put(log.name(), new Pending(log, block, new LinkedHashMap<>()));
@@ -93,7 +93,7 @@ final class ProgressWriter {
         for (var range : block.getBacklogList()) worker.backlog.put(range.getEntity(), range.getFirst());
     }
 
-    /** Adds these events to the backlogs of the pending positions, which were read before the events and so have not handled them. */
+    /** Adds these events to the backlogs of the pending positions. The positions were read before the events, so the events count as unhandled. */
     void onChanged(ExportedEvents run) {
         if (pending.isEmpty() || !DataKind.isEntity(run.getEntity())) return;
         var type = EntityName.parse(run.getEntity()).type();
@@ -122,7 +122,8 @@ final class ProgressWriter {
                 requireAlone(StoreRetries.get(() -> target.append(append)) instanceof Appended);
             }
             var cursor = worker.block.getAtStart() ? "" : RestoredFeed.cursorOf(name, before + 1, head, end);
-            // The cursor of a pass over alarms is valid in one store only, so the pass begins again.
+            // A position may hold the cursor of an unfinished pass over the alarms. That cursor is valid in one store
+            // only, so it is cleared, and the pass begins again.
             var position = worker.block.getPosition().toBuilder()
                     .setCursor(cursor)
                     .clearAlarms()

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call one of the other methods. All can be repeated. */
 public final class Promotion {
     /**
-     * The longest round of copying after which the primary is still sealed. Clients wait for the round after the seal, which takes about as long as
-     * the round before it.
+     * The limit for the last round of copying before the seal. One more round follows the seal and takes about the same time, and clients must wait
+     * for it. So if the last round exceeds this limit, the switchover fails and the primary is not sealed.
      */
     private static final Duration ROUND_MAX = Duration.ofMinutes(1);
 
@@ -45,8 +45,9 @@ public final class Promotion {
                 throw new TransferFailure("The store has no complete state, because " + RoleChanges.describe(known)
                         + ": repeat parvi restore");
             if (!known.isStandby()) {
-                // The successor has continued the generation of this store, and nodes may start as soon as the seal is
-                // gone. So a new generation must begin first.
+                // The successor of a sealed store has stored further events in the same generation. This store would
+                // reuse their revisions, so it needs a new generation. Nodes may start as soon as the seal is gone, so
+                // the generation begins first.
                 if (!Seal.successorOf(store).isEmpty()) force();
                 Seal.remove(store, clock);
                 return;

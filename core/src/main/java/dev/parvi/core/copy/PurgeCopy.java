@@ -50,14 +50,14 @@ final class PurgeCopy {
     }
 
     /**
-     * Repeats the removals in the standby. Other persistent actors delete events after a snapshot, which the standby may lack. So their events are
-     * not removed.
+     * Repeats the removals in the standby. Other persistent actors delete events once they have saved a snapshot. The standby may lack that snapshot
+     * and would then need the events, so their events are not removed.
      */
     void repeat(List<EntityExtent> purged) {
         for (var extent : purged) {
             var id = extent.entity();
-            // A missing event usually means that the removal was already repeated. But an earlier process may have
-            // ended in the middle of a removal, so the first pass repeats all of them.
+            // If the standby lacks the last removed event, the removal is usually done and is skipped. But an earlier
+            // process may have ended in the middle of a removal, so the first pass skips none.
             if (passes > 1 && StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
             var isPurged = !DataKind.isEntity(id)
                     || StoreRetries.event(target, id, extent.deleted() + 1)

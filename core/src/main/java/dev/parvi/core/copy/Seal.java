@@ -28,7 +28,7 @@ public final class Seal {
             throw new ContinuousCopy.Conflict("The store is sealed, and its data has moved to " + successor);
     }
 
-    /** Seals the store, unless it is sealed. Returns its successor when no node can acknowledge anything in it any more. */
+    /** Seals the store, unless it is already sealed. Waits until the leases of its nodes have ended, and returns its successor. */
     public static String apply(EventStore store, String successor, CopyHost host) {
         var before = removeAll(store, roster -> roster.successor().isEmpty(), successor, host);
         awaitLeases(host);

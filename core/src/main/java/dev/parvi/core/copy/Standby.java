@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Standby implements ContinuousCopy {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** If the store is listed again, how long the listing continues before each cut. */
+    /** While the source is listed again, each cut first spends this time on the listing. */
     private static final long LISTING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final CopyHost clock;
@@ -57,8 +57,8 @@ public final class Standby implements ContinuousCopy {
     }
 
     /**
-     * Returns whether the stored cursor lacks the name that the source's cursors have ({@link NamedCursor}). Without a name, nothing shows whether a
-     * failover has made the cursor skip events.
+     * Returns whether the stored cursor lacks the name that the source's cursors have ({@link NamedCursor}). After a failover of the source's
+     * database, a cursor can skip events. Only the name would reveal that, so without it the source must be listed again.
      */
     private static boolean lacksName(EventStore source, String cursor) {
         return !source.unchecked(cursor).equals(cursor)

@@ -77,7 +77,9 @@ public final class StoreReader implements AutoCloseable {
         this.changes = new ChangeBlocks(store, this.out);
     }
 
-    /** Returns the checkpoint of a new copy. The feed's cursor is taken before the listing begins, so every event is in the listing or in the feed. */
+    /**
+     * Returns the checkpoint of a new copy. The feed's cursor is taken before the listing begins, so every event is in the listing or in the feed.
+     */
     public static ExportCheckpoint start(EventStore store, String prefix) {
         var cursor = StoreRetries.get(store::recentCursor);
         return ExportCheckpoint.newBuilder()
@@ -101,8 +103,8 @@ public final class StoreReader implements AutoCloseable {
     }
 
     /**
-     * Returns whether the copy may lack events until it lists the store again. That is so if the store's feed is delayed, as on Cassandra, and the
-     * checkpoint's complete cursor has not advanced with its feed cursor.
+     * Returns whether the copy may lack events until it lists the store again. This concerns only a delayed feed, as on Cassandra. The checkpoint's
+     * complete cursor records how far the copy is known to have all events. If it differs from the feed cursor, events may be missing.
      */
     public boolean mayLackEvents() {
         return !store.isFeedPrompt() && !checkpoint.getCompleteCursor().equals(checkpoint.getFeedCursor());
@@ -159,8 +161,9 @@ public final class StoreReader implements AutoCloseable {
      * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
      *
      * <p>Each attempt is a <i>round</i>, which reads the positions and then the feed. A removal could meanwhile delete events that these positions
-     * still count as unhandled. The claim prevents that, so if the claim was lost, the round is repeated with later positions. A slow round is also
-     * repeated as long as the rounds get much shorter, so that the positions are close to the cut.
+     * still count as unhandled. The claim prevents that, so if the claim was lost, the round is repeated with later positions. After a slow round,
+     * the positions are much older than the cut. So a slow round is also repeated, if it was the first round or took less than half as long as the
+     * previous round.
      *
      * <p>A round is also repeated if an import or a consumer has begun during it. The copy would otherwise deliver the imported events, or begin the
      * consumer at another event.

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the blocks of a {@link StoreReader} in a store that no node uses. Entities are stored in parallel. Blocks can be repeated, so an interrupted
- * copy continues from any earlier one. Not thread-safe.
+ * Stores the blocks of a {@link StoreReader} in another store. Entities are stored in parallel. Blocks can be repeated, so an interrupted copy
+ * continues from any earlier one. Not thread-safe.
  */
 public final class StoreWriter implements AutoCloseable {
     private static final int THREADS = 64;
@@ -56,7 +56,8 @@ public final class StoreWriter implements AutoCloseable {
 
     /**
      * Whether copied histories may still be missing from the target's feed. Positions must then wait for the feed, or consumers would get these
-     * events again. That is not harmless: a consumer may have skipped an event, and no stored outcome would then prevent its effects.
+     * events again. Stored outcomes usually make a repeated event harmless. But if a consumer has skipped an event, there is no such outcome, and the
+     * event would now take effect.
      */
     private boolean mayFeedLackHistories = true;
 
@@ -215,8 +216,8 @@ public final class StoreWriter implements AutoCloseable {
         if (catalog != null && isCopy && prefix.isEmpty()) StoredCatalog.replace(target, catalog);
         else if (catalog != null) StoredCatalog.add(target, catalog);
         catalog = null;
-        // After the crash of an earlier attempt, the feed may repeat events. Only feedEnd passes these events, so it is
-        // called before awaitFeed.
+        // After the crash of an earlier attempt, the feed may repeat that attempt's last events much later. A call of
+        // feedEnd makes it repeat them now, and awaitFeed then ensures that the new positions lie after them.
         if ((isExact || mayFeedLackHistories) && progress.hasPending()) {
             StoreRetries.get(() -> target.feedEnd().thenCompose(end -> target.awaitFeed()));
             mayFeedLackHistories = false;

@@ -11,15 +11,15 @@
  * ({@link dev.parvi.persistence.ChangeFeed#awaitFeed}). The end of the feed is then a <i>cut</i>: it contains only whole commands, and no effect
  * without its cause. Outcomes and recorded steps are logs in the same feed, so the cut covers them too.
  *
- * <p><b>Consumers.</b> A position and its timers are read before the feed. The cut therefore has every command that the position counts as sent, and
- * the outcome of every timer that is gone. The position and the timers may be a moment older than the cut, as they are after a crash. A cursor is
- * valid in one store only, so a position is copied as the list of its unhandled events ({@code ProgressReader},
- * {@link dev.parvi.core.store.RestoredFeed}).
+ * <p><b>Consumers.</b> A consumer advances its position, or removes a timer, only after the resulting commands are stored. The reader reads the
+ * position and its timers before it reads the feed. The cut therefore has every command that the position counts as sent, and the outcome of every
+ * timer that is gone. The position and the timers may be a moment older than the cut, as they are after a crash. A cursor is valid in one store only,
+ * so a position is copied as the list of its unhandled events ({@code ProgressReader}, {@link dev.parvi.core.store.RestoredFeed}).
  *
  * <p><b>Imports.</b> After an import, consumers wait for an operator. A cut names such imports, and {@link dev.parvi.core.copy.CopiedConsumers} marks
- * them in the target. The end of an import is a cursor too, but it is not copied as a list of the later events. That list would grow for as long as a
- * type has no consumer, and each start of a backup would have to read all these events. The end is copied as a rule that recognizes them instead
- * ({@link dev.parvi.core.store.FeedAfterImport}).
+ * them in the target. The end of an import is the place in the feed where the imported events end. It is a cursor too, but it is not copied as a list
+ * of the later events. That list would grow for as long as a type has no consumer, and each start of a backup would have to read all these events.
+ * The end is instead copied as a rule that recognizes the later events ({@link dev.parvi.core.store.FeedAfterImport}).
  *
  * <p><b>Deleted events</b> leave a gap in a history. Revisions are never reused, so the writer skips the same revisions in the target.
  *

@@ -47,7 +47,7 @@ final class BrokenLinks {
         }));
     }
 
-    /** @param isAbsenceGuilt whether nodes without a report are evicted first, as they are after a roll call that they have not answered */
+    /** @param isAbsenceGuilt whether nodes without a report are evicted first; true assumes that these nodes will not answer a roll call either */
     List<Eviction> evictions(boolean isAbsenceGuilt) {
         var remaining = new Remaining();
         var order = Comparator.<Integer, Boolean>comparing(node -> isAbsenceGuilt && !hasReport(node))

@@ -42,7 +42,8 @@ public final class EntityProgress {
 
     /**
      * Like {@link #headToLoad}, but does not read the head, because the entity is {@linkplain Sequencer#presumeNew presumed to be new}. If the entity
-     * does have events, the store refuses its first append. The entity must still wait until no removed node can answer for it.
+     * does have events, the store refuses its first append. This method still waits for the takeover, because a removed node may otherwise still
+     * answer requests for the entity.
      */
     public static CompletableFuture<Long> headOfNew(Ownership ownership) {
         return headToLoad(ownership, () -> CompletableFuture.completedFuture(0L));
@@ -67,7 +68,7 @@ public final class EntityProgress {
         release(revision);
     }
 
-    /** Readiness checks use probe entities, which store nothing. No append of a probe can therefore arrive late. */
+    /** Returns false for the probe entities of readiness checks. They store nothing, so none of their appends can arrive late. */
     private boolean mayGetLateAppend() {
         return !EntityName.isProbe(owner.entity()) && owner.logs().mayGetLateAppend(owner.entity());
     }

@@ -20,19 +20,23 @@ import java.util.function.Predicate;
  *
  * <p>Arguments named {@code now} are milliseconds of a monotonic clock. Links are judged by the <i>running time</i> instead, which stands still while
  * this process is paused. A node that resumes after a pause therefore does not blame the others for the silence, and a node that lacks processor time
- * blames them later.
+ * takes longer to blame them.
  */
 public final class FailureDetector {
     /** The interval of probes and reports. */
     public static final long ROUND_MILLIS = 250;
 
-    /** How long a new member may be slow. It is still loading its classes, and would be just as slow after a restart, so an eviction would not help. */
+    /**
+     * How long a new member may be slow. It is still loading its classes, and would be just as slow after a restart, so an eviction would not help.
+     */
     public static final long START_MILLIS = 30_000;
 
     private static final long RUNNING_MILLIS_MAX = 2 * ROUND_MILLIS;
     private static final long REPORT_MILLIS = 2_000;
 
-    /** While nothing is wrong, only this many nodes get a probe in every round. Each other node gets a probe once in {@link #ROUNDS_FOR_ALL} rounds. */
+    /**
+     * While nothing is wrong, only this many nodes get a probe in every round. Each other node gets a probe once in {@link #ROUNDS_FOR_ALL} rounds.
+     */
     private static final int NEIGHBOURS = 3;
 
     private static final int ROUNDS_FOR_ALL = 16;
@@ -67,7 +71,9 @@ public final class FailureDetector {
         public static final ClusterView NONE = new ClusterView(List.of(), Set.of(), false);
     }
 
-    /** The nodes that get a probe and the {@link #report} in this round, and the time of sending, which their answers pass back to {@link #onAnswer}. */
+    /**
+     * The nodes that get a probe and the {@link #report} in this round, and the time of sending, which their answers pass back to {@link #onAnswer}.
+     */
     public record Probes(List<Long> receivers, long sent) {}
 
     /** The nodes whose ports must be tried now, and the current running time, which the caller passes back to {@link #onHandshakes}. */
@@ -114,7 +120,9 @@ public final class FailureDetector {
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
     }
 
-    /** A report of release 7 says only that its node lacks the store, and has no flag for being stuck. Such a node is stuck, so this sets the flag. */
+    /**
+     * A report of release 7 says only that its node lacks the store, and has no flag for being stuck. Such a node is stuck, so this sets the flag.
+     */
     private static DelayReport asStuck(DelayReport report) {
         return report.toBuilder()
                 .setPeers(report.getPeers().toBuilder().setIsStuck(true))
@@ -151,8 +159,8 @@ public final class FailureDetector {
         adopt(current, running);
         store.onSilence(storeSilence, running);
         work.onChecked(checked, running);
-        // A removed node restarts, and a start takes much processor time. If that time is already short, a removal
-        // makes things worse.
+        // A removed node restarts, and a start takes much processor time. If processor time is already short, a removal
+        // makes things worse. So delays are excused while this node or most nodes are starved.
         areProcessorsShort = starvation.isStarved()
                 || 2 * nodesWith(peer -> peer.report.getIsStarved()).size() > peers.size() + 1;
         // If all peers are slow, the cluster is busy, and would be busier with one node less. So slowness counts only
@@ -197,8 +205,8 @@ public final class FailureDetector {
     private boolean isExcused(Peer peer, long running) {
         var isStarting =
                 peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
-        // A starved node still answers now and then. Nodes can also be busy because another node has frozen, so
-        // starvation excuses no silence that is longer than the tolerance.
+        // A frozen node can itself make the others busy, so starvation must not excuse it. Unlike a frozen node, a
+        // starved node still answers now and then. So only a silence shorter than the tolerance is excused.
         var mayBeStarved = areProcessorsShort && peer.link.silence(running) < settings.tolerance();
         return (isStarting || mayBeStarved) && !peer.link.hasPortFailed();
     }
@@ -278,8 +286,8 @@ public final class FailureDetector {
     }
 
     /**
-     * Returns the nodes that have been silent for the whole tolerance, if at least half of the members miss them. Unlike an eviction, this needs no
-     * store.
+     * Returns the nodes that have been silent for the whole tolerance, if at least half of the members miss them. Unlike an eviction, this finding
+     * does not need the store.
      */
     public synchronized List<Long> frozen(long now) {
         var witnesses = witnesses(now);

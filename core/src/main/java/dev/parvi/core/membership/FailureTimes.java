@@ -4,7 +4,7 @@ package dev.parvi.core.membership;
 public record FailureTimes(long acceptablePause, long stableAfter, long unstableAfter) {
     /**
      * The lower bound of {@link #storePause}. A busy store may take much longer to answer than a node does, so {@code acceptable-pause} may be too
-     * short.
+     * short for the store.
      */
     private static final long STORE_PAUSE_MIN = 3_000;
 

@@ -59,7 +59,10 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
                         .allMatch(each -> each.getCause() == Cause.REFUSING || each.getCause() == Cause.UNREACHABLE);
     }
 
-    /** Returns the nodes whose ports no witness reaches. A node never reports its own port as failed, so a node that is a witness itself is never gone. */
+    /**
+     * Evicts the nodes whose ports have failed according to all reports. A node never reports its own port as failed, so a node that has sent a
+     * report never counts as gone.
+     */
     private static List<Eviction> gone(List<StoreMember> members, List<PeerReport> witnesses) {
         return members.stream()
                 .filter(node -> witnesses.stream()
@@ -74,7 +77,7 @@ record Judgement(List<Eviction> evictions, boolean isFinal) {
                 .toList();
     }
 
-    /** Returns the nodes that still report that they are stuck, and for which a node that can work has waited long enough. */
+    /** Evicts a node if it still reports that it is stuck, and a working node reports that it has been stuck for too long. */
     private static List<Eviction> stuck(List<StoreMember> members, List<PeerReport> witnesses) {
         var overdue = witnesses.stream()
                 .filter(report -> !report.getIsStuck())

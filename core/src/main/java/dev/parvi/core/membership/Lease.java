@@ -8,8 +8,8 @@ import java.util.Set;
 
 /**
  * The promises that a node has received and given, and the time until which the node cannot be removed. The receiver of a promise counts its duration
- * from before the request. The giver counts from after the request, and for a tenth longer. The clocks of the two nodes may therefore differ by any
- * offset, and by a tenth in speed. Only {@link #isValid} is thread-safe.
+ * from the moment when it asked. The giver counts from the later moment when it agreed, and keeps the promise a tenth longer. The clocks of the two
+ * nodes may therefore differ by any offset, and by a tenth in speed. Only {@link #isValid} is thread-safe.
  */
 final class Lease {
     /** How long a challenge must remain unanswered before the challenger may replace the members. */
@@ -33,8 +33,8 @@ final class Lease {
     private volatile Moment until = EXPIRED;
 
     /**
-     * While a virtual machine is suspended, its uptime may stand still although its time of day continues. So the lease ends when either clock
-     * reaches the end.
+     * While a virtual machine is suspended, its uptime may stand still although its time of day continues. So the lease has an end on each clock, and
+     * is valid only while neither end is reached.
      */
     boolean isValid(Moment now) {
         var end = until;

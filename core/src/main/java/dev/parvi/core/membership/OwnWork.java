@@ -5,7 +5,10 @@ import dev.parvi.protobuf.Eviction.Cause;
 
 /** Whether the work of this node completes, and how it compares with the work of another node. Times are milliseconds of the node's running time. */
 final class OwnWork {
-    /** Drivers back off during an outage. So after this node has been stuck, the others get as much time again to recover, but at most this time. */
+    /**
+     * The longest time for recovery. Drivers back off during an outage, so after a shared outage some nodes recover later than this node. If this
+     * node was stuck for ten seconds, it therefore blames no stuck node for another ten seconds.
+     */
     private static final long RECOVERY_MILLIS = 30_000;
 
     /** A stuck node is blamed only if it is this many times slower than this node. Nodes that suffer from the same shortage differ by less. */
@@ -61,8 +64,8 @@ final class OwnWork {
         if (stuck.getLagMillis() > 0 && stuck.getLagMillis() < SLOWER_BY * state.lagMillis()) return false;
         return switch (stuck.getPeers().getObstacle()) {
             case BLOCKED_LOG -> !state.isLogStalled();
-            // A Cassandra ring may have lost only some ranges, and this node's check may have missed them by chance. So
-            // this node's other appends and loads must have succeeded too.
+            // If a Cassandra ring has lost some ranges, all nodes are affected, but this node's check may by chance
+            // have used only healthy ranges. So this node's other appends and loads must have succeeded too.
             case FAILING_STORE -> !state.hasFailedLately();
             case SLOW_STORE, BLOCKED_THREADS -> !isNew && !isBusier(stuck) && !state.hasFailedLately();
             default -> true;

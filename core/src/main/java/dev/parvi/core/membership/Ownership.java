@@ -9,7 +9,7 @@ public interface Ownership {
     /** For a process that shares its entities with no other. */
     Ownership ALWAYS = () -> true;
 
-    /** Returns true if no other node can have taken over an entity of this node so far. False means only that this is unknown. */
+    /** Returns true if no other node can have taken over an entity of this node so far. False means only that a takeover cannot be ruled out. */
     boolean isCertain();
 
     /** Completes when it is known that no other node had taken over an entity of this node at the time of the call. */
@@ -35,7 +35,7 @@ public interface Ownership {
         return null;
     }
 
-    /** Begins a quarantine: at once on this node, and on the others as soon as the store has it. */
+    /** Begins a quarantine: at once on this node, and on the others as soon as they read it from the store. */
     default void quarantine(CodeSubject subject, Suspect.Cause cause) {}
 
     /** Returns the number of quarantines of code in the whole cluster. */
@@ -43,7 +43,9 @@ public interface Ownership {
         return 0;
     }
 
-    /** Completes when an entity may use the head that it has just read. If the store has lost events, this node has begun a new generation by then. */
+    /**
+     * Completes when an entity may use the head that it has just read. If the store has lost events, this node has begun a new generation by then.
+     */
     default CompletableFuture<Void> afterLoad() {
         return CompletableFuture.completedFuture(null);
     }

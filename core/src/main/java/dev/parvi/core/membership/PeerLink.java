@@ -13,7 +13,7 @@ final class PeerLink {
     /** If a probe has waited for this time, the link is suspect, and all nodes begin to probe all others. */
     private static final long OVERDUE_MILLIS = 450;
 
-    /** Each connection costs the receiver a stream, so its port is tried only while a probe has waited for this time. */
+    /** Each connection makes the peer set up a stream. So the peer's port is tried only after a probe has waited for this time. */
     private static final long PORT_DUE_MILLIS = 100;
 
     /**
@@ -107,8 +107,8 @@ final class PeerLink {
     }
 
     /**
-     * Counts the time of a round as a failure. A node is known to be late only after the acceptable pause has passed, so that pause is counted too,
-     * once.
+     * Counts the time of a round as a failure. When a peer is first found to be late, it has already been failing for the acceptable pause. So the
+     * first failing round adds that pause too.
      */
     void onFailing(long millis, long now) {
         allowance.onFailing(isLate(now) ? Math.min(now - failedAt, settings.acceptablePause() + millis) : millis);
@@ -168,8 +168,8 @@ final class PeerLink {
     }
 
     /**
-     * If a port has accepted twice while no probe was answered, its process is paused. Such a port falls silent when its queue is full, so its
-     * silence does not show that the machine is lost.
+     * Returns whether the silence of the port suggests a lost machine. If a port has accepted twice while no probe was answered, its process is
+     * paused. Such a port also falls silent when its queue is full, so the result is false for it.
      */
     private boolean isPortSilent() {
         return accepted < 2 && silences >= SILENCES;

@@ -5,10 +5,10 @@ import dev.parvi.protobuf.Eviction.Cause;
 import java.util.Set;
 
 /**
- * Decides when a new node may join. The node must reach all members. If the cluster still misses a node that was evicted for its links, delays or
- * work, the new node may be that node with the same fault. Its address does not show this, because a restarted pod gets a new address. In that case,
- * the new node must reach all members and complete its {@link WorkCheck} without a failure for 5 to 30 seconds. A round of these checks fails if it
- * takes longer than {@link FailureTimes#storePause}, so no node joins then while a write to the store takes that long.
+ * Decides when a new node may join. The node must reach all members. A node that was evicted for its links, delays or work may return with the same
+ * fault. It cannot be recognized, because a restarted pod gets a new address. So until such a node is replaced, every new node is on probation: for 5
+ * to 30 seconds, it must reach all members and complete its {@link WorkCheck} without a failure. A round of these checks fails if it takes longer
+ * than {@link FailureTimes#storePause}. No node therefore passes its probation while the store is that slow.
  */
 public final class Probation {
     private static final long FIRST_MILLIS = 5_000;
@@ -43,14 +43,17 @@ public final class Probation {
     }
 
     /**
-     * A node that cannot work still reaches all members, so only the probation keeps it out. Such an eviction therefore counts until the node is
-     * replaced, however old the eviction is.
+     * Returns whether the node was evicted because it could not work, and is not replaced yet. Such a node still reaches all members, so only the
+     * probation keeps it out. Its eviction therefore counts however old it is.
      */
     private static boolean isMissedForWork(Eviction eviction) {
         return !eviction.getIsReplaced() && OF_WORK.contains(eviction.getCause());
     }
 
-    /** Adds the result of a check of all members and of the node's work. A check that ends late has failed, because this process or the store was slow. */
+    /**
+     * Adds the result of a check of all members and of the node's work. A check that ends late has failed, because this process or the store was
+     * slow.
+     */
     public void onChecked(boolean hasReachedAll, long now) {
         if (!hasReachedAll || now - checkedAt > settings.storePause()) flawlessSince = now;
         checkedAt = now;

@@ -19,7 +19,10 @@ final class RollCall {
     /** How long a roll call stays open after its last answer. */
     private static final long ANSWER_MILLIS = 3_000;
 
-    /** After this time, any node closes a roll call without an eviction. Until then, a node that would evict has the chance to close it. */
+    /**
+     * A roll call that threatens a node is normally closed by a node that appends the eviction. If that has not happened after this time, any node
+     * closes the roll call without an eviction.
+     */
     private static final long ABANDONED_MILLIS = 3 * ANSWER_MILLIS;
 
     /**
@@ -68,7 +71,10 @@ final class RollCall {
         open = stored;
     }
 
-    /** Marks the evictions from before this node's admission as announced, except for evicted nodes that are still in its view of the cluster. */
+    /**
+     * Keeps {@link #takeNews} from returning the evictions from before this node's admission. An evicted node that is still in the view of the
+     * cluster has yet to be removed, so its eviction is still returned.
+     */
     void onAdmitted(Roster roster, Set<Long> inView) {
         roster.list().getEvictionsList().stream()
                 .map(Eviction::getId)
@@ -91,14 +97,18 @@ final class RollCall {
     Optional<Roster> next(Roster roster, Moment now) {
         var wanted = wanted(roster, now);
         if (wanted.isEmpty()) precedence.reset();
-        // Usually, only older nodes with a report count for the rank. But isolated nodes receive no reports, so each of
-        // them would have rank 0. To open a roll call, all older nodes therefore count.
+        // The rank is usually the number of older nodes that report that they can work. Isolated nodes receive no
+        // reports, so all of them would have rank 0 and open a roll call at once. For opening one, all older nodes
+        // count.
         return wanted.filter(next -> precedence.isTurnOf(
                 rank(roster.rollCall().isEmpty() && !next.rollCall().isEmpty() ? node -> true : this::canAppend),
                 now.uptime()));
     }
 
-    /** The other nodes might have ended since they sent their reports. A node therefore never evicts itself, because it might be the last living node. */
+    /**
+     * Returns the roster that this node wants to append. The other nodes may have ended since they sent their reports, so this node may be the last
+     * living node. It therefore never evicts itself.
+     */
     private Optional<Roster> wanted(Roster roster, Moment now) {
         var proven = unrecorded.values().stream()
                 .filter(eviction -> roster.evictionOf(eviction.getId()).isEmpty())
@@ -117,8 +127,8 @@ final class RollCall {
         if (!Judgement.of(members, answered).ids().equals(threatened)) return Optional.of(roster.calling(answered));
         if (!stored.equals(open) || openMillis < ANSWER_MILLIS) return Optional.empty();
 
-        // A node is evicted only if the stored reports have threatened it, so that it could answer, and if the current
-        // reports still show the fault.
+        // A node is evicted only on two conditions. The stored reports must accuse it, which gave it the chance to
+        // answer. And the current reports must still show the fault.
         var confirmed = Judgement.of(members, merge(observed.reports(), stored)).evictions().stream()
                 .filter(eviction -> threatened.contains(eviction.getId()))
                 .toList();

@@ -122,7 +122,10 @@ public record Roster(long revision, MemberList list) {
         return next(without(List.of(id)).list.toBuilder().setChallenged(list.getChallenged()));
     }
 
-    /** Adds the member. An evicted node counts as replaced if it had the member's address, or if the cluster is again as large as before that eviction. */
+    /**
+     * Adds the member. An evicted node counts as replaced if it had the member's address, or if the cluster is again as large as before that
+     * eviction.
+     */
     Roster with(StoreMember member) {
         var joined = list.toBuilder().clearChallenged().addMembers(member);
         for (var eviction : joined.getEvictionsBuilderList())
@@ -135,7 +138,10 @@ public record Roster(long revision, MemberList list) {
         return next(emptied().setCluster(cluster).addMembers(founder));
     }
 
-    /** Removes all members. The next cluster must not wait for nodes that the earlier cluster has evicted, so all evictions are marked as replaced. */
+    /**
+     * Removes all members. An evicted node that is not replaced puts new nodes on {@link Probation}. That must not delay the next cluster, so all
+     * evictions are marked as replaced.
+     */
     private MemberList.Builder emptied() {
         var empty = without(ids()).list.toBuilder().clearRollCall();
         empty.getEvictionsBuilderList().forEach(eviction -> eviction.setIsReplaced(true));

@@ -6,8 +6,8 @@ package dev.parvi.core.membership;
  */
 final class Starvation {
     /**
-     * The longest round that is not late. Rounds of a busy node take up to 300 ms on average. From 400 ms on, answers take longer than the acceptable
-     * pause.
+     * The longest round that is not late. Rounds of a busy node take up to 300 ms on average. When rounds take 400 ms, answers already take longer
+     * than the acceptable pause. The limit lies between the two values.
      */
     private static final long PUNCTUAL_MILLIS = FailureDetector.ROUND_MILLIS + 75;
 

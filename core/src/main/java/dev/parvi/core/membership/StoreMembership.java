@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * and {@link #onPromised} must be called on the thread of the host; the other methods are thread-safe.
  */
 public final class StoreMembership implements Ownership {
-    /** How often {@link #advance} must be called. A node needs longer than this to join, so every node appears in the view of at least one call. */
+    /**
+     * How often {@link #advance} must be called. A node needs longer than this to join, so no node can join and disappear unnoticed between two
+     * calls.
+     */
     public static final long TICK_MILLIS = 100;
 
     private static final long ROUND_MILLIS = 400;
@@ -58,7 +61,10 @@ public final class StoreMembership implements Ownership {
     private volatile State state = State.OUTSIDE;
     private volatile Roster roster = Roster.NONE;
 
-    /** The view in which entities may be loaded without further checks. */
+    /**
+     * The last view, if the roster had already removed all nodes that this view has lost; otherwise null. While the host still has this view,
+     * entities may be loaded at once.
+     */
     private volatile @Nullable View settled;
 
     private @Nullable CompletableFuture<Roster> founding;
@@ -216,7 +222,10 @@ public final class StoreMembership implements Ownership {
         });
     }
 
-    /** Promises not to remove the node for the time of a lease, if that is still possible. Returns whether the promise is given. */
+    /**
+     * Promises not to remove the node for the time of a lease. Returns false instead if the node is not in the view, its removal has begun, or this
+     * membership has ended.
+     */
     public boolean promise(long node) {
         var view = host.view();
         return state != State.ENDED && view.others().contains(node) && lease.give(node, host.now());
@@ -311,8 +320,9 @@ public final class StoreMembership implements Ownership {
         else if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
             append(roster.with(self), now);
         else if (roster.list().getMembersList().stream().allMatch(host::hasEnded)) onAbandoned(now);
-        // Living members that cannot reach the store cannot answer a challenge. Their leases assume that the other
-        // nodes are too few to replace them, so a challenge needs the founding quorum.
+        // Members that cannot reach the store cannot answer a challenge, but may keep their leases. That is safe only
+        // if a small group cannot replace them. So a challenge needs the founding quorum, or a call of found or
+        // findLiving.
         else if (founding != null || view.others().size() + 1 >= quorums.founding()) challenge(now);
     }
 

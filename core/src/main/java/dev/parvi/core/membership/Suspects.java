@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Suspects {
     /**
-     * Each change of the roster stores all entries again, so their number is limited. Code that does not return ends no node, and is thus less
-     * dangerous than code that fills the heap. It gets at most half of the entries.
+     * Each change of the roster stores all entries again, so their number is limited. Code that hangs ends no node, and is thus less dangerous than
+     * code that fills the heap. Hanging code therefore gets at most half of the entries.
      */
     private static final int ENTRIES_MAX = 256;
     /** Each quarantine of a subject is longer than the last. After the subject has been free for this time, its earlier quarantines are forgotten. */
@@ -99,8 +99,8 @@ final class Suspects {
      * @param rank the number of nodes that should try to record the end of a quarantine before this node does
      */
     Optional<Roster> next(Roster roster, long rank, Moment now) {
-        // Code can be convicted just as it ends. The running code is read first, so that such code is in at least one
-        // of the two maps.
+        // Another thread can convict code just as that code ends, which moves it from the running to the convicted
+        // code. The running code is read first, so that such code is in at least one of the two maps.
         var running = host.dangerousCode();
         var convicted = Map.copyOf(unrecorded);
         var stored = roster.list().getSuspectsList();
@@ -151,7 +151,8 @@ final class Suspects {
                         each.getStage() == Stage.FREE && now.millis() - each.getTimeMillis() > REMEMBERED.toMillis());
         var earlier = entries.getOrDefault(subject, Suspect.getDefaultInstance());
         var max = cause == Cause.FILLS_HEAP ? ENTRIES_MAX : ENTRIES_MAX / 2;
-        // A quarantine can end only through its entry, so it gets an entry even if the list is full.
+        // If the list is full, running code gets no entry. A quarantine still gets one, because it can end only through
+        // its entry.
         if (!entries.containsKey(subject) && entries.size() >= max && !dropOneFree(entries) && stage == Stage.RUNNING)
             return;
         entries.put(

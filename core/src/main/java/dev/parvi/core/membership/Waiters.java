@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Callers that wait for the same condition, oldest first. Not thread-safe. */
 final class Waiters {
-    /** The longest wait. A takeover takes less, and after this time a failed request can still be sent again. */
+    /** The longest wait. It is long enough for a takeover, and short enough to leave time for a retry of the failed request. */
     private static final long WAIT_MILLIS_MAX = 5_000;
 
     private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();

@@ -98,8 +98,8 @@ public final class WorkCheck {
     }
 
     /**
-     * Compares the totals with the previous count. If fewer appends and loads have completed than were pending at both counts, some have waited all
-     * that time, which raises a doubt.
+     * Compares the totals with the previous count. If an append or load has failed or seems to hang, the next trial uses the store. Requests seem to
+     * hang if many were pending at both counts, and fewer than that have completed in between.
      */
     private void count() {
         var before = totals;

@@ -9,7 +9,7 @@ import dev.parvi.protobuf.Eviction.Cause;
  * @param obstacle what the work spends that time waiting for
  * @param hasWritten whether its last check has written to the store
  * @param hasFailedLately whether any of its appends or loads has failed in the last seconds
- * @param isLogStalled whether lines of its log wait, although there may be room for more
+ * @param isLogStalled whether lines of its log wait to be written, even if the log still has room for more
  * @param perSecond the appends, loads and queries that the node completes
  */
 public record WorkState(

@@ -66,7 +66,7 @@ final class ClosedEpochs {
     }
 
     /**
-     * Returns a read of the epoch that began after every read of announcements that has ended so far. Its first kept epoch shows whether
+     * Returns epoch numbers that were read after all finished reads of announcements. The first kept epoch among these numbers shows whether the
      * announcements may have been deleted before they were read.
      */
     synchronized CompletableFuture<Epochs.Seen> epochAfterReads() {

@@ -131,7 +131,7 @@ public final class EntityFeedReader {
     /**
      * Ensures that the last plain append is delivered completely or not at all. If a quorum has all its events, the read continues with them.
      * Otherwise, either the append is incomplete, or a takeover has just written its events again with other timestamps. A takeover starts a new
-     * term, so the read ends before the append only if the term is unchanged.
+     * term. So if the term is unchanged, the append is incomplete, and the read ends before it. If the term has changed, the rows are read again.
      */
     private CompletableFuture<Void> makeCertain(Reading reading, PartitionState partition) {
         return conditionalWrites.findAdded(reading.part.entity, partition).thenCompose(added -> {
@@ -260,8 +260,8 @@ public final class EntityFeedReader {
                 accept(row);
                 count++;
                 readsAgain = false;
-                // All values of one response belong to one moment: no event followed the head, and the partition was
-                // not sealed.
+                // All values of one response belong to one moment. If this row was the head of an unsealed partition,
+                // no further event existed at that moment, so the read is complete.
                 if (head == row.getLong("number") && !row.getBoolean("sealed")) {
                     isOver = true;
                     return true;
@@ -273,8 +273,8 @@ public final class EntityFeedReader {
 
         /**
          * Returns whether the row belongs to a last plain append that a quorum may not have completely. If that append has only one event, the row
-         * itself proves that it is complete. The row must have a timestamp of the current term for that, because a replica may still have a
-         * discarded event.
+         * itself proves that it is complete. A replica may still have a discarded event with the same revision, so this proof needs a row with a
+         * timestamp of the current term.
          */
         private boolean isUncertain(Row row, long head) {
             var plain = Cql.plain(row);

@@ -57,7 +57,7 @@ public final class Feed {
     /** A role that may only read cannot close epochs, so its walks deliver the events of open epochs too. */
     private volatile boolean isReadOnly;
 
-    /** The read of the epoch that preceded the last time when {@link #changeMark} searched all open epochs and found no announcement. */
+    /** The epoch numbers with which {@link #changeMark} last searched all open epochs and found no announcement. */
     private volatile Epochs.@Nullable Seen lastQuiet;
 
     public Feed(Requests requests, FeedCql cql, Epochs epochs, RingWalk walk, EntityFeedReader entityReader) {
@@ -81,9 +81,9 @@ public final class Feed {
     }
 
     /**
-     * Returns the number of the current epoch if no open epoch has announcements, and otherwise an empty string. Every append leaves an
-     * announcement, whose epoch stays open until the current epoch grows. After an append, this method therefore never returns the same number
-     * again.
+     * Returns the number of the current epoch if no open epoch has announcements, and otherwise an empty string. Every append leaves an announcement
+     * in an open epoch, and that epoch closes only when the current epoch advances. A number that was returned before an append is therefore never
+     * returned after it.
      *
      * <p>Only a writer that was paused announces in an epoch before the current epoch. While the store is quiet, the earlier open epochs are
      * therefore searched only once in {@link #FULL_SEARCH_EVERY}.
@@ -148,8 +148,9 @@ public final class Feed {
     }
 
     /**
-     * Returns the first revision that these announcements cover, or 0. Callers ask because they know of a new event, so a single announcement must
-     * belong to that event. If there are several, some may belong to fenced appends, so the events themselves are read.
+     * Returns the first revision that these announcements cover, or 0. An announcement may belong to an append that was fenced and stored nothing.
+     * Callers ask only after a new event was stored, so a single announcement must belong to that event. If there are several announcements, the
+     * events themselves are read.
      */
     private CompletableFuture<Long> firstOf(List<Mark> marks, long start) {
         if (marks.size() <= 1)
@@ -184,7 +185,7 @@ public final class Feed {
 
     /**
      * Returns the epoch numbers on which a page is based. Most readers use the node's cached numbers. If those are outdated, fewer epochs count as
-     * closed, so events are only delayed. {@link #awaitStored} updates the cache, so a later page sees the epochs that it has seen closed.
+     * closed, so events are only delayed. {@link #awaitStored} updates the cache, so later pages include all epochs for which it has waited.
      *
      * <p>A cursor may already be inside an epoch that the cached read still shows as open. Its reader would then stop in the middle of that epoch,
      * so the epoch is read anew. It is also read anew for an empty cursor.
@@ -215,8 +216,9 @@ public final class Feed {
      * Reads the next entities of a walk. After the walk, the reader continues with the epochs from {@code at.epoch()} on. The walk leaves out the
      * events of those epochs, which would otherwise be delivered twice.
      *
-     * <p>However, when the reader first gets a page that is marked as the last, it must have every event that was acknowledged before the walk
-     * began. So when the walk meets an event that it leaves out, it waits until the epochs that were open at its start are closed.
+     * <p>An event that is left out may have been acknowledged before the walk began. The reader must get all such events before a page is marked as
+     * the last, but the feed delivers only closed epochs. So when the walk leaves out an event, it waits until the epochs that were open at its start
+     * are closed.
      */
     private CompletableFuture<Void> readWalk(PageDraft page) {
         var at = page.at;
@@ -276,8 +278,8 @@ public final class Feed {
 
     /**
      * Returns the position after a full page of announcements that ends with the entity {@code last}. Cassandra sorts announcements by the bytes of
-     * their ids, so the cursor can skip the ids before and after the prefix. Java compares strings in another order, but both orders agree if one
-     * of the strings is ASCII. Nothing is skipped for any other prefix.
+     * their ids, so the cursor can skip the ids before and after the prefix. Java compares strings in another order, but both orders agree if one of
+     * the strings is ASCII. So ids are skipped only if the prefix is ASCII.
      */
     private static FeedCursor afterMarks(PageDraft page, String last) {
         var prefix = page.prefix;

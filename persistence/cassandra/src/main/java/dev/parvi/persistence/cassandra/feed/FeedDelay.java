@@ -68,8 +68,8 @@ final class FeedDelay {
     }
 
     /**
-     * Considers the events that were in open epochs when this read began, and returns how much longer than usual they may have been waiting.
-     * Returns {@link Long#MAX_VALUE} if that is unknown.
+     * Returns how much longer than usual the events of the open epochs may have waited, as of the start of the read {@code seen}. Returns
+     * {@link Long#MAX_VALUE} if that is unknown.
      */
     synchronized long millisAt(Seen seen) {
         // Another reader has already seen later epochs closed. This reader does not get their events yet, so the

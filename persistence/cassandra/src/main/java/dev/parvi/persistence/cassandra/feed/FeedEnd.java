@@ -109,9 +109,10 @@ public final class FeedEnd {
     }
 
     /**
-     * Waits until the stored events are in closed epochs, and returns the epoch for the cursor. Another node may be announcing the appends of a
-     * failed owner again, and then retires that owner. The active owners are therefore read before the wait: if an owner is no longer among them,
-     * its announcements are already stored, and the wait covers them.
+     * Waits until the stored events are in closed epochs, and returns the epoch for the cursor. Meanwhile, another node may announce the appends of a
+     * failed owner again, and then retire that owner from the active owners. The cursor must follow these announcements too, so the active owners are
+     * read before the wait. If the owner is already retired then, its announcements are stored, and the wait covers them. Otherwise
+     * {@link #behindFailed} handles the owner.
      */
     private CompletableFuture<Long> awaitClosed() {
         return watermarks
@@ -120,8 +121,8 @@ public final class FeedEnd {
     }
 
     /**
-     * Reads the last appends of failed owners before their announcements are deleted. {@link #find} needs these appends to have been read, but may
-     * not be called for a long time, so this method runs periodically.
+     * Reads the last appends of failed owners before their announcements are deleted. {@link #find} also reads these appends, but needs the
+     * announcements for that, and may not be called in time. So this method runs periodically.
      */
     public CompletableFuture<?> readBeforeExpiry(long epochsKept) {
         return epochs.recent()

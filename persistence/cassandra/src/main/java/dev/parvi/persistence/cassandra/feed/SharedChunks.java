@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets the workers of a node share the events that a closed epoch announces. A worker gets what it would have read itself a moment earlier. It
- * misses nothing by that, because an append that has landed since is late, and is announced again in a later epoch. Thread-safe.
+ * Lets the workers of a node share the events that a closed epoch announces. A worker gets what it would have read itself a moment earlier. An append
+ * that has landed since then is missing from the shared result. But its epoch was already closed, so it is announced again in a later epoch, and the
+ * worker gets it there. Thread-safe.
  */
 final class SharedChunks {
     private static final Duration SHARED_FOR = Duration.ofSeconds(2);

@@ -9,9 +9,8 @@
  * <p>An append is announced again if nothing proves that the feed has it. Readers can therefore get events twice in these cases:
  *
  * <ul>
- *   <li>A node has crashed, or was paused or cut off for more than about four seconds. The feed repeats the last append of each entity that the
- *       node wrote in its last two seconds. Epochs last longer while the feed has no reader, and the feed then repeats such appends of the last 30
- *       seconds.
+ *   <li>A node has crashed, or was paused or cut off for more than about four seconds. The feed repeats the last append of each entity that the node
+ *       wrote in its last two seconds. While the feed has no reader, epochs last longer, and this period is 30 seconds instead of two.
  *   <li>An append took more than about three seconds, so that its epoch may have closed. The feed repeats that append.
  * </ul>
  *

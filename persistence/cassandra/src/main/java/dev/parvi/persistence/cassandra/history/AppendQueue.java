@@ -176,7 +176,9 @@ public final class AppendQueue {
             this.append = append;
         }
 
-        /** Returns whether this append continues the group's last append, has the same writer, and keeps the group within the limits of one append. */
+        /**
+         * Returns whether this append continues the group's last append, has the same writer, and keeps the group within the limits of one append.
+         */
         @Override
         boolean joins(List<Write<?>> group) {
             if (!(group.get(group.size() - 1) instanceof AppendWrite before)) return false;

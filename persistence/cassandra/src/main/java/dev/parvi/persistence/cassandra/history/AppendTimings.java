@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  */
 public final class AppendTimings {
     /**
-     * An epoch stays open for at least four seconds, and clocks may differ by a second. Up to three seconds after its announcement, an append is in
-     * time.
+     * An epoch stays open for at least four seconds, and clocks may differ by a second. So an append that lands more than three seconds after its
+     * announcement counts as late.
      */
     private static final long IN_TIME_MICROS = TimeUnit.SECONDS.toMicros(Epochs.OPEN - 1);
 
@@ -55,8 +55,9 @@ public final class AppendTimings {
         if (tail.cas().isPlain()) return CompletableFuture.completedFuture(Timing.PLAIN);
         return epochs.read().thenCompose(seen -> {
             if (seen.finds(tail.epoch())) return CompletableFuture.completedFuture(Timing.IN_TIME);
-            // Only the first append of a partition is conditional, unless the partition has no term. Later appends were
-            // plain. They were either acknowledged, or announced by a takeover after they had landed.
+            // Only a conditional append can have landed too late: the first append of a partition, or any append to a
+            // partition without a term. A plain append was either acknowledged, or announced by a takeover after it had
+            // landed.
             var isFirst = tail.from() <= tail.first() || tail.term().equals(Term.NONE);
             if (tail.epoch() < seen.first())
                 return CompletableFuture.completedFuture(isFirst ? Timing.EXPIRED : Timing.IN_TIME);
@@ -84,8 +85,8 @@ public final class AppendTimings {
 
     /**
      * Returns whether the feed may have passed this epoch without finding the append. A short time between announcement and append is no proof,
-     * because the announcement itself may have been late. So this method also looks at the epochs whose start closed this epoch: if they have an
-     * announcement from before both writes were complete, the append was late.
+     * because the announcement itself may have been late. So this method also looks at the later epochs whose start closed this epoch. If one of them
+     * was already in use before the announcement and the append were both stored, the append was late.
      */
     private CompletableFuture<Boolean> isLate(String entity, PartitionState tail, long epoch, long landedMicros) {
         return feedCql.findMarksOf(entity, List.of(epoch)).send(requests).thenCompose(marks -> {

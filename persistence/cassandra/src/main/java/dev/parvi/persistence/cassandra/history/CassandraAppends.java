@@ -185,8 +185,8 @@ public final class CassandraAppends {
     private CompletableFuture<Boolean> begin(Append append, PartitionState tail) {
         if (!tail.exists()) return agreeOn(append, tail);
         var sealed = tail.isSealed() ? CompletableFuture.completedFuture(true) : seal(append.entity(), tail);
-        // A new partition copies the deletion mark of the sealed partition. That mark may have changed before the seal,
-        // so the sealed partition is read again.
+        // A new partition copies the deletion mark of the sealed partition. Another store may have changed that mark
+        // since the tail was read, so the sealed partition is read again.
         return sealed.thenCompose(isSealed -> isSealed
                 ? partitions.at(append.entity(), tail.bucket()).thenCompose(last -> agreeOn(append, last.next()))
                 : CompletableFuture.completedFuture(false));

@@ -137,8 +137,8 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Reads the tail again. If events of the last append were missing and the term is unchanged, no takeover has rewritten them. They were then
-     * never acknowledged, so the result leaves them out.
+     * Reads the tail again. Events of the last append can seem to be missing because a takeover has rewritten them, but a takeover starts a new term.
+     * If the term is unchanged, the missing events never reached a quorum and were never acknowledged, so the result leaves that append out.
      */
     private CompletableFuture<PartitionState> readAgain(
             String entity, long revision, PartitionState tail, boolean isMissing, int tries) {
@@ -150,9 +150,9 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Returns whether events that were appended plainly in this term, and that the caller has read from a quorum, are certain to be kept. A
-     * takeover that starts from now on finds these events. A takeover that has already started may have missed them. In that case, this method
-     * waits until the takeover is decided, and returns false.
+     * Returns whether plainly appended events of this term are certain to be kept. The caller must have read them from a quorum. A takeover that
+     * starts from now on finds these events. A takeover that has already started may have missed them. In that case, this method waits until the
+     * takeover is decided, and returns false.
      */
     public CompletableFuture<Boolean> keeps(String entity, long bucket, Term term, long revision) {
         return fences.hasAcknowledged(entity, bucket, term, revision)

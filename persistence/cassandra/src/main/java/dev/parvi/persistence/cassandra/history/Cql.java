@@ -179,8 +179,9 @@ public final class Cql {
     }
 
     /**
-     * Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. The events keep their
-     * epoch. Their effects may already be stored, and with a later epoch the events would follow these effects in the feed.
+     * Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. Consumers may already
+     * have reacted to these events and stored the effects. With a later epoch, the events would follow their effects in the feed, so they keep their
+     * epoch.
      */
     Statement<?> repeat(String entity, PartitionState tail, PartitionState after, List<Row> events) {
         var batch = conditional(change(entity, tail, after));

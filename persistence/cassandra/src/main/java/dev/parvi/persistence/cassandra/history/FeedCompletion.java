@@ -72,8 +72,8 @@ public final class FeedCompletion {
     }
 
     /**
-     * Finds the first epoch to complete. The current epoch may come from a later snapshot than the announcements, so this method counts
-     * {@link #EPOCHS} back from the last announcement instead.
+     * Finds the first epoch to complete. The current epoch may have been restored from a much later snapshot than the announcements. So this method
+     * counts {@link #EPOCHS} back from the last epoch that has announcements, not from the current epoch.
      */
     private CompletableFuture<Void> findFirstEpoch() {
         return epochs.read().thenCompose(seen -> {

@@ -25,15 +25,16 @@ import org.slf4j.LoggerFactory;
  * Manages the entities to which this store may append plainly, and the fences with which other stores take them over. Apache BookKeeper
  * uses the same method to close the ledger of a lost writer. The package description explains why it is sufficient.
  *
- * <p>A fence is one row that is written once. If the server that stores it is lost permanently, its replacement may copy the one replica
- * that missed the row. The replacement takes longer than {@link #GAP_MAX}. A store that has not checked for fences for that long, for
- * example because its process was suspended, therefore gives up all its entities. A wrong clock can only cause it to do so unnecessarily.
+ * <p>A fence is one row that is written once. If the server that stores it is lost permanently, its replacement may copy the one replica that missed
+ * the row. A quorum may then no longer find the fence. A replacement takes longer than {@link #GAP_MAX}, so a store that checks more often finds the
+ * fence first. A store that has not checked for that long, for example because its process was suspended, gives up all its entities. A wrong clock
+ * can only cause it to do so unnecessarily.
  */
 public final class Fences {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.Fences");
     /**
-     * The maximum time from the start of one check to the end of the next. A replacement server waits for 30 s, Cassandra's
-     * {@code ring_delay_ms}, before it serves requests. The difference covers a fence that was being written when the server was lost.
+     * The maximum time from the start of one check to the end of the next. A replacement server waits for 30 s, Cassandra's {@code ring_delay_ms},
+     * before it serves requests. The remaining 10 s allow for a fence that was still being written when the server was lost.
      */
     static final Duration GAP_MAX = Duration.ofSeconds(20);
     /** The interval of periodic checks. Each append also checks, but without periodic checks an idle store would exceed {@link #GAP_MAX}. */

@@ -35,8 +35,8 @@ public final class LateAppends {
 
     /**
      * Caches the appends whose proof has needed reads, because all consumers ask for the same appends. An append whose only proof is that its epoch
-     * is still open is not cached. That proof is not stored, so the feed would deliver the append without a stored proof, and a load could announce
-     * it again months later.
+     * is still open is not cached. That proof ends when the epoch closes, and the next reader must then find or store a lasting proof. A cached entry
+     * would skip that step, and a load could announce the append again months later.
      */
     private final Set<AppendId> proven =
             Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastAdded(PROVEN_MAX)));
@@ -56,15 +56,17 @@ public final class LateAppends {
         this.partitions = partitions;
     }
 
-    /** Ensures that the feed has the last append before this store becomes the owner. The append must be committed, or have been found at a quorum. */
+    /**
+     * Ensures that the feed has the last append before this store becomes the owner. The append must be committed, or have been found at a quorum.
+     */
     CompletableFuture<Void> beforeLoad(String entity, PartitionState tail) {
         return ensure(entity, tail, true);
     }
 
     /**
-     * Ensures that the feed has the last append before a reader gets it. If the owner has no watermark, its append may have no proof, and one pass
-     * over the store would repeat an event of each such entity. This method therefore does not announce such appends. A role that may only read
-     * cannot announce at all, and leaves that to the nodes.
+     * Ensures that the feed has the last append before a reader gets it. An append whose owner has no watermark often has no proof. If readers
+     * announced such appends, one pass over the store would repeat an event of each such entity, so this method does not announce them. A role that
+     * may only read cannot announce at all, and leaves that to the nodes.
      */
     public CompletableFuture<Void> beforeRead(String entity, PartitionState tail) {
         if (!tail.endsWithAppend()) return Futures.done();
@@ -108,9 +110,9 @@ public final class LateAppends {
     }
 
     /**
-     * Announces the append in the current epoch of {@code seen}, unless it has a proof. The caller has read {@code seen} before this method looks
-     * for proofs. If this process pauses after finding none, its announcement still goes into that old epoch, and so repeats no event in a later
-     * epoch.
+     * Announces the append in the current epoch of {@code seen}, unless it has a proof. The caller must read {@code seen} before this method looks
+     * for proofs. This process may pause after it has found no proof, while another node announces the append. The delayed announcement then goes
+     * into an old epoch that readers have passed, and so repeats no event.
      */
     private CompletableFuture<Void> announceUnlessProven(
             AppendId append, PartitionState tail, Epochs.Seen seen, int tries) {

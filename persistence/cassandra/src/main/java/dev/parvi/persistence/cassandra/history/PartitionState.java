@@ -146,7 +146,10 @@ public final class PartitionState {
         return new PartitionState(after).afterConditionalWrite(true, revision, self);
     }
 
-    /** Returns the state without the last append. The append before it was acknowledged, so the feed is certain to find that one. */
+    /**
+     * Returns the state without the last append. An owner appends only after its previous append was acknowledged, so the feed is certain to find the
+     * remaining events.
+     */
     PartitionState withoutLast() {
         var before = new Draft(is);
         before.head = is.from - 1;

@@ -76,7 +76,9 @@ public final class RingWalk {
                     var read =
                             cql.findPartitions(start, end, max - found.size()).setRoutingToken(new Murmur3Token(end));
                     return requests.sendForAll(read).thenApply(rows -> {
-                        // The replicas of a read are chosen for its last token. If a change of the ring has split the range meanwhile, they may lack rows of its first part. The rows are then dropped, and the shorter range is read.
+                        // The replicas of a read are chosen for the last token of its range. If a change of the ring
+                        // has split the range meanwhile, these replicas may lack rows of the first part of the range.
+                        // The rows are then dropped, and the shorter range is read.
                         if (requests.rangeEnd(start + 1) < end) return true;
                         found.addAll(rows);
                         reached.set(end);

@@ -12,8 +12,8 @@ public record Term(long number) {
     static final Term NONE = new Term(0);
 
     /**
-     * A new term reuses at most the revisions of one discarded append. These bits cover more revisions than an append can have, so the plain writes
-     * of a later term always have higher timestamps.
+     * Each new term adds {@code 1 << REVISION_BITS} to the timestamps. A new term can also go back in revisions, but only by one discarded append,
+     * which has far fewer events than that. So the plain writes of a later term always have higher timestamps.
      */
     private static final int REVISION_BITS = 20;
 

@@ -38,9 +38,10 @@
  * <h2>Invariants</h2>
  *
  * <ol>
- *   <li><b>An acknowledged append is kept.</b> Its events were at a quorum before the owner checked for fences. If the owner found none,
- *       then no fence was at a quorum when the check began. A store that takes over therefore reads the tail's events after the insert, and
- *       finds them. If its first step preceded the insert, the condition of the last step fails on {@code plain}, and it starts again.
+ *   <li><b>An acknowledged append is kept.</b> Its events were at a quorum before the owner checked for fences. If the owner found none, then no
+ *       fence was at a quorum when the check began. A store that takes over therefore reads the tail's events after the insert, and finds them. If
+ *       that store has read the tail before the insert, the insert has changed {@code plain} since. Its conditional write then fails, and it starts
+ *       again.
  *   <li><b>At most one append is undecided.</b> An owner sends the next append only after the previous one was acknowledged ({@code
  *       PerEntityQueue}). A new owner therefore decides about one append at most.
  *   <li><b>Discarded events do not return.</b> The timestamps of plain writes are not times. They grow with term and revision, and are
@@ -70,9 +71,10 @@
  *
  * <h2>Readers</h2>
  *
- * <p>A reader may see the last plain append before it is decided, and copy it to more replicas by read repair. It therefore returns such an
- * event only after it has found it at a quorum <i>and</i> then verified that no store is about to end the term: a store that takes over
- * writes the column {@code taken} before its third step. Otherwise, the reader waits, and ends the term itself if no other store does.
+ * <p>A reader may see the last plain append before it is decided, and copy it to more replicas by read repair. A takeover that has already missed
+ * that append would still discard it. So a store that takes over writes the column {@code taken} before its third step. A reader returns such an
+ * event only after it has found the event at a quorum <i>and</i> then seen that {@code taken} is not set for the term. If it is set, the reader waits
+ * for the takeover, and ends the term itself if the takeover does not finish.
  *
  * <h2>Time</h2>
  *
@@ -83,8 +85,9 @@
  *
  * <h2>The change feed and snapshots</h2>
  *
- * <p>Before an append, {@code Announcements} announces the entity in {@linkplain dev.parvi.persistence.cassandra.epochs an epoch} of the change
- * feed, and {@code LateAppends} does so again if its writer has failed. Snapshots are plain writes, because the loss of a snapshot costs only time.
+ * <p>Before an append, {@code Announcements} announces the entity in {@linkplain dev.parvi.persistence.cassandra.epochs an epoch} of the change feed,
+ * and {@code LateAppends} announces the append again if its writer has failed. Snapshots are plain writes, because the loss of a snapshot costs only
+ * time.
  *
  * <h2>Cost</h2>
  *
