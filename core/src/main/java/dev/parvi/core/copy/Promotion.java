@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call one of the other methods. All can be repeated. */
+/** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call {@link #switchOver} or {@link #force}. All can be repeated. */
 public final class Promotion {
     /**
      * The limit for the last round of copying before the seal. One more round follows the seal and takes about the same time, and clients must wait

@@ -173,9 +173,8 @@ public final class ActionLog {
     }
 
     /**
-     * Reads the entries of this event. A replaced worker may still deliver an event that a purge has removed with its actions, so the method fails if
-     * the entries may be gone. A purge removes events before their actions, so an event that still exists after the entries were read shows that they
-     * are complete.
+     * Reads this event's entries. Unless the delivery is forced, fails if a purge may have removed them. They are complete if the log's first entry
+     * remains and is for this or an earlier event, or if the event still exists: a purge removes events before their entries.
      */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
         var event = context.stored();

@@ -187,8 +187,8 @@ public final class FailureDetector {
     }
 
     /**
-     * While this node lacks the store, it can evict no node, and the whole network may be down. Failures do not count then, so that the links have
-     * their full tolerance when the network returns.
+     * Evictions need the store. If it is silent, the whole network may be down, so link failures do not count. After a long silence, earlier failures
+     * are forgotten too.
      */
     private void judgeLink(Peer peer, boolean blamesSlow, long millis, long running) {
         var link = peer.link;

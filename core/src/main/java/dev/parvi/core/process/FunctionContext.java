@@ -125,8 +125,8 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     }
 
     /**
-     * Sends a query from the code of a step, and does not record the reply. The host decides when the thread of a step runs, so this method waits
-     * through the host and returns a completed future.
+     * Sends a query from a step, without recording the reply. Waiting on a pending future would wake the step's thread without the host, which must
+     * schedule it. So this method blocks in {@code host.await}, and returns a completed future.
      */
     private CompletableFuture<CommandOutcome> askInStep(EntityCommand query) {
         var host = scope.start().host();

@@ -57,8 +57,8 @@ final class FeedDelay {
     }
 
     /**
-     * Records that the feed is complete up to the start of the read {@code before}: every append that was acknowledged by then is in an epoch that
-     * the read {@code later} has seen closed.
+     * Records that the feed contains every append acknowledged before {@code before} began. The caller has established that these appends are in epochs
+     * that {@code later} found closed.
      */
     synchronized void onClosed(Seen before, Seen later) {
         if (!isKnown || before.begun().nanos() - completeNanos > 0)

@@ -33,7 +33,9 @@ final class PageDraft {
     private final List<DamagedRecord> damaged = new ArrayList<>();
     final Map<String, Long> tokens = new HashMap<>();
 
-    /** How much of the page each entity has taken, by type. Empty unless a copy reads. */
+    /**
+     * By entity type, statistics of the fraction of a page that one entity's chunk needs. Filled only if {@link #isOfCopy}.
+     */
     private final Map<String, DoubleSummaryStatistics> shares = new HashMap<>();
 
     FeedCursor at;
