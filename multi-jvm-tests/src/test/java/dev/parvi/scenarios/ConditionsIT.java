@@ -29,6 +29,7 @@ import dev.parvi.samples.wires.WireProcess;
 import dev.parvi.samples.wires.WireRequest;
 import dev.parvi.samples.wires.WireResult;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.harness.ConditionJudge;
 import java.io.IOException;
@@ -67,6 +68,13 @@ final class ConditionsIT {
             var id = process.id();
             switch (request.getFrom()) {
                 case "outage" -> process.step("charge", _ -> callProvider(id));
+                case "long-pause" ->
+                    process.step(
+                            "charge",
+                            id,
+                            Retry.forever().pausing(Retry.PAUSE_MAX, Retry.PAUSE_MAX),
+                            _ -> callProvider(id),
+                            _ -> {});
                 case "bug" -> {
                     if (!REPAIRED.contains(id)) throw new IllegalStateException("a bug");
                 }
@@ -150,6 +158,16 @@ final class ConditionsIT {
                 .doesNotContain("No problems found");
         assertThat(parvi(0, new ExplainCommand(), "wire/o4")).contains("failing-steps: In wire/o4");
         eventually().until(() -> get("/metrics").contains("name=\"failing-steps\""));
+
+        // The next attempt of this step is five minutes away, and the restart empties the memory of both nodes.
+        run("slow", "long-pause");
+        eventually().until(() -> parvi(0, new ExplainCommand(), "wire/slow").contains("failing-steps"));
+        for (var name : List.of("A", "B")) {
+            cluster.apply(Fault.terminate(name));
+            cluster.apply(Fault.restart(name));
+        }
+        requireOnEachNode("failing-steps", "wire", "There are 6 cases in all.");
+        parvi(0, new ProcessesCommand(), "wire/slow", "--cancel");
 
         REPAIRED.addAll(List.of("o0", "o1", "o2", "o3"));
         parvi(0, new ProcessesCommand(), "wire/o4", "--cancel");

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The alarms of one worker whose last attempts have failed. Each run of the worker finds them anew, because the stored ones may be gone. Not thread-safe. */
+/** The alarms of one worker whose last attempts have failed.  Not thread-safe. */
 final class FailingAlarms {
     private static final int KNOWN_MAX = 10_000;
     private static final int EXAMPLES = 3;
@@ -34,6 +34,11 @@ final class FailingAlarms {
             this.lastingFrom = lastingFrom;
             this.pauseMax = pauseMax;
         }
+    }
+
+    /** Begins with the examples that an earlier run of the worker has stored, because their next attempts can be a minute away. */
+    FailingAlarms(AlarmProgress stored) {
+        for (var example : stored.getExamplesList()) lasting.put(example.getEntity(), example.getReason());
     }
 
     static boolean isOfCode(CommandOutcome outcome) {

@@ -3,9 +3,12 @@ package dev.parvi.core.alarms;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.timers.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.core.timers.WorkerTimers;
 import dev.parvi.protobuf.AlarmProgress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,11 @@ public final class WorkerAlarms implements WorkerTimers {
 
     private final AlarmPass pass;
     private final AlarmProgress.Builder progress;
-    private final FailingAlarms failing = new FailingAlarms();
+    private final FailingAlarms failing;
+
+    /** The timers of the alarms that were stored as failing, by entity. An alarm whose timer is gone gets no attempt that would end its failure. */
+    private final Map<String, CompletableFuture<List<Timer>>> inherited = new HashMap<>();
+
     private final DueAlarms due;
     private final Consumer<List<Change>> onChanges;
     private @Nullable CompletableFuture<AlarmPass.Page> page;
@@ -34,6 +41,11 @@ public final class WorkerAlarms implements WorkerTimers {
         this.progress = stored.toBuilder();
 
         this.onChanges = onChanges;
+        this.failing = new FailingAlarms(stored);
+        for (var example : stored.getExamplesList())
+            inherited.put(
+                    example.getEntity(),
+                    pass.host().watch(pass.host().store().schedule().of(owner, example.getEntity())));
         this.due = new DueAlarms(pass.host(), pass.entity(), owner, failing, onChanges, now);
     }
 
@@ -70,7 +82,14 @@ public final class WorkerAlarms implements WorkerTimers {
         if (page != null && page.isDone()) onPage(page.join());
         if (page == null && !progress.getIsComplete() && unstored < UNSTORED_MAX)
             page = pass.host().watch(pass.read(progress.getCursor()));
+        inherited.entrySet().removeIf(this::isChecked);
         return due.advance(now);
+    }
+
+    private boolean isChecked(Map.Entry<String, CompletableFuture<List<Timer>>> timers) {
+        if (!timers.getValue().isDone()) return false;
+        if (timers.getValue().join().isEmpty()) failing.onEnded(timers.getKey());
+        return true;
     }
 
     private void onPage(AlarmPass.Page read) {

@@ -35,7 +35,7 @@ public enum ConditionKind {
     STOPPED_CONSUMER(
             CRITICAL,
             "after a restore or an import, a consumer has no position [from which to continue](../restore.md#consumers-after-a-restore)",
-            "Choose where it continues with parvi consumers NAME --reset first, or --reset end."),
+            "Choose where it continues with parvi consumers NAME --reset first, which also delivers skipped events again, or --reset end."),
     WAITING_ALARMS(
             CRITICAL,
             "after an import, the [alarms](../entities.md#an-alarm) of a type wait for their release",
@@ -79,11 +79,11 @@ public enum ConditionKind {
     CONSUMER_FAILED(
             WARNING,
             "a consumer [cannot handle an event](../consumers.md#when-an-event-fails), so the later events of the same entity wait",
-            "Correct the cause. The event is retried automatically, or at once with parvi consumers NAME --retry TYPE/ID. Or leave it out with --skip."),
+            "Correct the cause. The event is retried automatically, or at once with parvi consumers NAME --retry TYPE/ID. A rejected command stays rejected, so then handle the rejection in the code. Or leave the event out with --skip."),
     STUCK_CONSUMER(
             WARNING,
             "the oldest event that waits for a consumer has been the same for two minutes",
-            "Look for a failing task or the risk held-feed, and for the name of the consumer in the logs. Restarting a node is safe."),
+            "A long fan-out, or a step that waits for a limit, can be the cause. Otherwise look for a failing task or the risk held-feed, and for the name of the consumer in the logs. Restarting a node is safe."),
     HELD_PURGES(
             WARNING,
             "the [purge](../retention.md#the-purge) of deleted entities waits for longer than usual, so their data is still stored",
@@ -95,7 +95,7 @@ public enum ConditionKind {
     FAILING_STEPS(
             WARNING,
             "a [step](../processes.md#steps) or an undo has been failing for 10 s, or has asked for pauses for ten minutes, and will be tried again",
-            "Check the system that the step calls. The processes continue by themselves when it is back."),
+            "Check the system that the step calls. When it is back, each process continues with its next attempt, within five minutes."),
     HANGING_STEPS(
             WARNING,
             "attempts of a step [ignore their time limit](../process-details.md#rate-limits)",

@@ -182,7 +182,7 @@ public interface WorkerHost {
         default void onGivenUp(String entity, String event, String step, String reason) {}
 
         /**
-         * Reports the end of an attempt of a step of a process.
+         * Reports the end of an attempt of a step of a process. A worker that takes over a step reports its last failed attempt again.
          *
          * @param place the place of the step in the journal
          */

@@ -52,6 +52,9 @@ public final class LostCommands {
     public interface Listener {
         void onCommand(Missing command);
 
+        /** Receives a skip that an operator has made in the old store. */
+        default void onAction(LostAction action) {}
+
         /** Receives stored revisions of the old store whose commands may be lost, but cannot be read. */
         void onUnreadable(String entity, long first, long last, String why);
     }

@@ -68,7 +68,7 @@ public final class LostSteps {
             Status status,
             Change keyChange) {}
 
-    /** Returns the steps for the events of entities with this prefix. Reports logs that it cannot read to the listener. */
+    /** Returns the steps for the events of entities with this prefix. Reports skipped events, and logs that it cannot read, to the listener. */
     public List<Step> find(String prefix, LostCommands.Listener listener) {
         var steps = Collections.synchronizedList(new ArrayList<Step>());
         try (var workers = new WorkerPool("parvi-lost")) {
@@ -81,7 +81,7 @@ public final class LostSteps {
                         .toList();
                 workers.forEach(logs, log -> {
                     try {
-                        steps.addAll(of(log));
+                        steps.addAll(of(log, listener));
                     } catch (DamagedRecord damaged) {
                         listener.onUnreadable(log.entity(), damaged.revision(), damaged.revision(), "damaged");
                     }
@@ -146,6 +146,27 @@ public final class LostSteps {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the actions of operators among the lost commands of processes. */
+    public List<LostAction> actionsIn(List<LostCommands.Missing> commands) {
+        var byEntity = commands.stream()
+                .flatMap(command -> command.events().stream())
+                .collect(Collectors.groupingBy(Logs.Entry::log, LinkedHashMap::new, Collectors.toList()));
+        var actions = new ArrayList<LostAction>();
+        byEntity.forEach((entity, events) -> {
+            if (events.stream().allMatch(event -> LostAction.kindOf(event).isEmpty())) return;
+            var since = read(
+                    current, entity, events.getFirst().revision() - 1, StoreRetries.get(() -> current.head(entity)));
+            actions.addAll(LostAction.in(entity, "", events, since));
+        });
+        return actions;
+    }
+
+    private static String consumerOf(String log) {
+        return log.substring(
+                DataKind.STEPS.prefix().length(),
+                log.length() - DataKind.entityOf(log).length() - 1);
+    }
+
     private static Optional<ByteString> nameIn(EventStore store, String process) {
         return at(store, process, 1).map(KeyChanges::nameOf);
     }
@@ -162,16 +183,18 @@ public final class LostSteps {
         return event(current, event).isPresent();
     }
 
-    private List<Step> of(EntityExtent log) {
+    private List<Step> of(EntityExtent log, LostCommands.Listener listener) {
         var name = log.entity();
         var byEvent = new LinkedHashMap<String, List<Logs.Entry>>();
         var fork = fork(log);
-        for (var entry : read(old, name, fork, log.head()))
+        var lost = read(old, name, fork, log.head());
+        for (var entry : lost)
             byEvent.computeIfAbsent(entry.event().getOutcome().getIdempotencyKey(), first -> new ArrayList<>())
                     .add(entry);
         var since = byEvent.isEmpty()
                 ? List.<Logs.Entry>of()
                 : read(current, name, fork, StoreRetries.get(() -> current.head(name)));
+        LostAction.in(DataKind.entityOf(name), consumerOf(name), lost, since).forEach(listener::onAction);
         var steps = new ArrayList<Step>();
         byEvent.forEach((key, entries) -> {
             var results = resultsIn(entries);
@@ -187,7 +210,7 @@ public final class LostSteps {
     private List<Step> of(
             String log, String key, Map<String, Optional<StepResult>> results, List<Logs.Entry> ofAllEvents) {
         var entity = DataKind.entityOf(log);
-        var consumer = log.substring(DataKind.STEPS.prefix().length(), log.length() - entity.length() - 1);
+        var consumer = consumerOf(log);
         var cause = new Origin.Event(consumer, Long.parseLong(key.replaceAll("\\D", "")), entity);
         var lost = event(old, cause);
         if (lost.isPresent() && lost.get().has(ProcessEvent.getDefaultInstance()))

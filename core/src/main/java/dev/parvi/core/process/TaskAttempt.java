@@ -1,6 +1,7 @@
 package dev.parvi.core.process;
 
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
 import dev.parvi.core.limits.HangingSteps;
 import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.outcomes.RetryPolicy;
@@ -73,6 +74,9 @@ final class TaskAttempt implements StepTicket.Holder {
         this.listed = listed;
         var task = listed.getTask();
         this.claim = task.getClaim();
+        // The earlier attempts may have run before a restart, or on another node, and the next one may be minutes away.
+        if (listed.getAttempts() > 0)
+            host.observer().onAttemptEnded(entity, listed.getPlace(), listed.getName(), AttemptEnd.FAILED);
         if (task.hasClaim()) {
             var until = host.tick().after(REPORTED_WITHIN.plusMillis(task.getTimeoutMillis()));
             after(Duration.ZERO, () -> watch(until));

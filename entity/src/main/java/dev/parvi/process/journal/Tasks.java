@@ -133,6 +133,7 @@ public final class Tasks {
                         .setPlace(call.getPlace())
                         .setName(call.getName())
                         .setDigest(identityOf(call))
+                        .setAttempts(call.getAttempts())
                         .setTask(call.getTask().toBuilder().clearFault().setStops(isStopping(state, call)))
                         .build())
                 .toList();

@@ -81,7 +81,7 @@ final class ClusterBench implements Callable<Integer> {
                 nodes.forEach(MeasuredNode::close);
             }
             System.out.print(report.table());
-if (json != null) Files.writeString(json, report.toJson());
+            if (json != null) Files.writeString(json, report.toJson());
             return 0;
         } finally {
             Bench.delete(folder);

@@ -3,7 +3,6 @@ package dev.parvi.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
@@ -23,8 +22,12 @@ final class Report {
 
     /** Returns a table in Markdown, with a row for each name and a column for each figure. Repeated measurements are shown as a range. */
     String table() {
-        var figures = measurements.stream().flatMap(each -> each.figures().keySet().stream()).distinct().toList();
-        var table = new StringBuilder("| | " + String.join(" | ", figures) + " |\n|---|" + "--:|".repeat(figures.size()) + "\n");
+        var figures = measurements.stream()
+                .flatMap(each -> each.figures().keySet().stream())
+                .distinct()
+                .toList();
+        var table = new StringBuilder(
+                "| | " + String.join(" | ", figures) + " |\n|---|" + "--:|".repeat(figures.size()) + "\n");
         for (var name : measurements.stream().map(Measurement::name).distinct().toList())
             table.append(figures.stream()
                     .map(figure -> range(name, figure))

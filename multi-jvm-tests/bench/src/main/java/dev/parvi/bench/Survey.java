@@ -244,8 +244,8 @@ final class Survey implements Callable<Integer> {
         }
         var cold = new ColdActivation(folder, Math.max(2, keys / 50));
         report.add(cold.withSnapshots());
-report.add(cold.withoutSnapshots());
-System.out.print(report.table());
+        report.add(cold.withoutSnapshots());
+        System.out.print(report.table());
     }
 
     private void stopNodes() {

@@ -59,6 +59,7 @@ public final class ConsumerAdmin {
     private static final int PAGES_MAX = 20;
 
     private static final int SCHEDULED_MAX = 20;
+    private static final int PASSED_MAX = 3;
 
     private final List<EventConsumer<?>> consumers;
     private final List<String> purged;
@@ -183,6 +184,7 @@ public final class ConsumerAdmin {
             view.addAllHeld(views(consumer.name(), position.getHeldList()));
             if (!position.getStopped().isEmpty()) view.setStopped(position.getStopped());
             if (!view.getStopped().isEmpty() || stored.isEmpty() && !consumer.receivesOldEvents()) continue;
+            oldest = Math.min(oldest, oldestPassed(position));
             try {
                 oldest = Math.min(oldest, oldest(consumer, worker, position.getCursor()));
             } catch (DeliveryStore.CursorLost lost) {
@@ -196,6 +198,22 @@ public final class ConsumerAdmin {
             view.setWaitingSince(Timestamps.fromMillis(oldest));
         if (AlarmWorker.is(consumer) && !view.getStopped().isEmpty()) addOverdue(view);
         return view.build();
+    }
+
+    /**
+     * Returns the time of an old event that waits without having failed, or the maximum if there is none. A worker moves its cursor past slow
+     * entities, and lists them as held, the earliest first. The feed after the cursor therefore does not show their events.
+     */
+    private long oldestPassed(ConsumerPosition position) {
+        return position.getHeldList().stream()
+                .filter(held -> held.getAttempts() == 0)
+                .limit(PASSED_MAX)
+                .map(held -> store.read(held.getEntity(), held.getRevision(), held.getRevision(), 1))
+                // A damaged event must not hide the consumer. Its delivery fails, and is reported then.
+                .flatMap(read -> read.exceptionally(_ -> List.of()).join().stream())
+                .mapToLong(ConsumerAdmin::time)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private void addOverdue(ConsumerView.Builder view) {

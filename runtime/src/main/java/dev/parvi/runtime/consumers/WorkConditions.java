@@ -112,15 +112,21 @@ public final class WorkConditions {
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
                 .or(() -> positions.isImported(type).join() ? Optional.of(Positions.IMPORTED) : Optional.empty())
-                .map(reason -> AlarmWorker.is(consumer)
-                        ? ConditionKind.WAITING_ALARMS
-                                .of(type, "The alarms of " + type + " wait for their release.")
-                                .setRemedy(command + " shows how many are overdue. Release them with " + command
-                                        + " --reset end.")
-                        : ConditionKind.STOPPED_CONSUMER
-                                .of(consumer.name(), "The consumer " + consumer.name() + " is stopped: " + reason + ".")
-                                .setRemedy("Choose where it continues with " + command
-                                        + " --reset first, or --reset end."))
+                .map(
+                        reason -> AlarmWorker.is(consumer)
+                                ? ConditionKind.WAITING_ALARMS
+                                        .of(type, "The alarms of " + type + " wait for their release.")
+                                        .setRemedy(command + " shows how many are overdue. Release them with " + command
+                                                + " --reset end.")
+                                : ConditionKind.STOPPED_CONSUMER
+                                        .of(
+                                                consumer.name(),
+                                                "The consumer " + consumer.name() + " is stopped: " + reason + ".")
+                                        .setRemedy(
+                                                "Choose where it continues with " + command
+                                                        + (consumer instanceof DurableProcess
+                                                                ? " --reset first."
+                                                                : " --reset first, which also delivers skipped events again, or --reset end.")))
                 .map(Condition.Builder::build);
     }
 
@@ -135,9 +141,13 @@ public final class WorkConditions {
                         .views(consumer.name(), held.subList(0, Math.min(held.size(), Conditions.EXAMPLES_MAX)))
                         .stream()
                         .map(each -> (consumer instanceof DurableProcess
-                                        ? ConditionKind.HELD_PROCESSES.of(
-                                                consumer.type().name(),
-                                                each.getEntity() + " is held: " + each.getFailure() + ".")
+                                        ? ConditionKind.HELD_PROCESSES
+                                                .of(
+                                                        consumer.type().name(),
+                                                        each.getEntity() + " is held: " + each.getFailure() + ".")
+                                                .setRemedy("parvi processes "
+                                                        + consumer.type().name()
+                                                        + " --held lists them. Correct the cause, and add --retry.")
                                         : ConditionKind.CONSUMER_FAILED.of(
                                                 consumer.name(),
                                                 "The consumer " + consumer.name() + " fails to handle event "

@@ -95,7 +95,7 @@ final class WorkerLog extends DeliveryLines implements AutoCloseable {
     public void onHeld(int entities) {
         metrics.showHeld(slices, entities);
         if (entities == 0) held.onSuccess();
-        else held.onLoggedFailure("the events of " + entities + " entities wait; see parvi consumers");
+        else held.onLoggedFailure("the events of " + entities + " entities wait; see parvi check");
     }
 
     @Override

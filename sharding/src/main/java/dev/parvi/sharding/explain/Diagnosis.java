@@ -176,7 +176,7 @@ final class Diagnosis {
         var event = pending.getRevision() == 0 ? "its latest events" : "its event " + pending.getRevision();
         if (pending.getHeld().getAttempts() > 0)
             find(
-                            ConditionKind.CONSUMER_FAILED,
+                            Purger.isName(consumer) ? ConditionKind.HELD_PURGES : ConditionKind.CONSUMER_FAILED,
                             "The consumer " + consumer + " fails to handle " + event + ": "
                                     + pending.getHeld().getFailure() + ".")
                     .setRemedy(advice(consumer, pending.getHeld().getReason()));

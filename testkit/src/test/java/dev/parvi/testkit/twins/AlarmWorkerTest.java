@@ -236,6 +236,21 @@ final class AlarmWorkerTest {
     }
 
     @Test
+    void a_failing_alarm_stays_reported_through_a_restart_in_its_longest_pause() {
+        bench.startWorkers(new Seat());
+        bench.seats
+                .reserve("s", terms(1).toBuilder().setFlaw(Flaw.REJECTS).build())
+                .join();
+        bench.pass(ofSeconds(70));
+
+        bench.startWorkers(new Seat());
+        for (var second = 0; second < 180; second++) {
+            bench.pass(ofSeconds(1));
+            assertThat(failing()).as("after %d s", second).hasSize(1);
+        }
+    }
+
+    @Test
     void a_failing_alarm_is_not_reported_after_it_was_cleared() {
         for (var restarts : List.of(false, true)) {
             bench.startWorkers(new Seat());

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventLog.Append;
@@ -465,6 +467,37 @@ class LostCommandIT {
         assertThat(parvi("lost", "--help")).isZero();
         assertThat(out).contains("even if its answer never reached its client", "Examples:");
         assertThat(out.lines()).allMatch(line -> line.length() <= 100);
+    }
+
+    @Test
+    void the_actions_of_operators_are_lost_until_they_are_repeated() {
+        var log = DataKind.STEPS.logOf("mails", A);
+        var skip = Logs.event(
+                        PlannedSteps.newBuilder().setSkippedAfter("a failure").build())
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey("1"));
+        both(A, command("one"));
+        both("wire/w", command("run"));
+        inOld(log, skip.clone());
+        inOld("wire/w", ofOperator(".Abandon", "first"), ofOperator(".Settle", "second"));
+
+        assertThat(lost()).isEqualTo(6);
+        assertThat(out)
+                .contains(
+                        "parvi consumers mails --skip counter/a",
+                        "parvi processes wire/w --abandon",
+                        "parvi processes wire/w --settle",
+                        "3 commands lost");
+
+        inNew(log, skip.clone());
+        inNew("wire/w", ofOperator(".Abandon", "third"), ofOperator(".Settle", "fourth"));
+
+        assertThat(lost()).as(out).isZero();
+        assertThat(out).contains("0 commands lost, 3 repeated");
+    }
+
+    /** The events of a process have an event of that process as their origin. */
+    private static EventRecord.Builder ofOperator(String method, String key) {
+        return command(key, Origin.ofEvent("wire-process", 1, "wire/w").name()).setMethod(method);
     }
 
     private static EventRecord.Builder command(String key) {

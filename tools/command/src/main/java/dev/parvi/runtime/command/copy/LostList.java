@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command.copy;
 
+import dev.parvi.core.inspection.LostAction;
 import dev.parvi.core.inspection.LostCommands;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostSteps;
@@ -25,6 +26,7 @@ import java.util.Set;
 final class LostList implements LostCommands.Listener {
     private final LostReport report;
     private final List<Missing> commands = new ArrayList<>();
+    private final List<LostAction> actions = new ArrayList<>();
     private final Set<Event> listed = new HashSet<>();
     private final Map<Event, List<Missing>> consequences = new LinkedHashMap<>();
     private final Map<Event, List<Step>> steps = new LinkedHashMap<>();
@@ -52,6 +54,11 @@ final class LostList implements LostCommands.Listener {
     public synchronized void onCommand(Missing command) {
         commands.add(command);
         listed.addAll(Event.of(command));
+    }
+
+    @Override
+    public synchronized void onAction(LostAction action) {
+        actions.add(action);
     }
 
     @Override
@@ -88,6 +95,8 @@ final class LostList implements LostCommands.Listener {
             report.printCause(cause, search.isKept(cause));
             printAfter(List.of(event), stores.current());
         });
+        actions.addAll(search.actionsIn(inOrderOfEntities()));
+        actions.stream().sorted(Comparator.comparingLong(LostAction::millis)).forEach(report::print);
     }
 
     /** Clocks differ, so the commands of an entity take the places that their times give them in the order of their revisions. */

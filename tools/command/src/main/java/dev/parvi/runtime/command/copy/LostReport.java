@@ -2,6 +2,7 @@ package dev.parvi.runtime.command.copy;
 
 import com.google.protobuf.Value;
 import dev.parvi.core.inspection.KeyChanges.Change;
+import dev.parvi.core.inspection.LostAction;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.inspection.LostSteps.Step;
@@ -137,6 +138,38 @@ final class LostReport {
         else
             print(INDENT.repeat(Math.min(depth, INDENTS_MAX)) + "differs: " + end.entity() + " was " + end.before()
                     + ", and is now " + end.now() + (end.before() == end.now() ? " with another result" : ""));
+    }
+
+    void print(LostAction action) {
+        count(action.status());
+        var entity = action.entity();
+        var name = action.kind().name().toLowerCase(Locale.ROOT);
+        var time = Instant.ofEpochMilli(action.millis());
+        var advice = switch (action.kind()) {
+            case SKIP ->
+                "The consumer will handle the event that was skipped. If you have made up for it by hand, run parvi consumers "
+                        + action.consumer() + " --skip " + entity
+                        + " before you end the pause. If the event is not held yet, undo its second effect afterwards.";
+            case ABANDON ->
+                "The process will continue with what was given up. Run parvi processes " + entity
+                        + " --abandon, or --cancel, before you end the pause.";
+            case SETTLE ->
+                "Its effects were dealt with, so do not undo them again. Run parvi processes " + entity
+                        + " --settle when they are reported.";
+        };
+        if (isJson)
+            print(Json.object(fields -> {
+                fields.writeStringField("status", nameOf(action.status()));
+                fields.writeStringField("entity", entity);
+                fields.writeStringField("time", time.toString());
+                fields.writeStringField("sender", "operator");
+                fields.writeStringField("action", name);
+                fields.writeStringField("advice", advice);
+            }));
+        else {
+            print(row(nameOf(action.status()), time, "operator", entity, "-", "--" + name, "-", "-", "-", "-"));
+            if (action.status() == Status.LOST) print(INDENT + advice);
+        }
     }
 
     /** Introduces what has followed from an event that is not listed. */
