@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ final class ReferenceDocTest {
         var file = REPOSITORY.root().resolve("docs/reference/" + name + ".md");
         var page = Files.readString(file);
         var expected = page.substring(0, page.indexOf(BEGIN) + BEGIN.length())
-                + PAGES.get(name).get();
+                + Objects.requireNonNull(PAGES.get(name)).get();
 
         if (Boolean.getBoolean("parvi.update-docs")) Files.writeString(file, expected);
         else assertThat(page).as("run this test with -Dparvi.update-docs=true").isEqualTo(expected);
