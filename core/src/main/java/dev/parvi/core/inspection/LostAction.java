@@ -2,7 +2,9 @@ package dev.parvi.core.inspection;
 
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.ProcessIntervention;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -45,12 +47,9 @@ public record LostAction(Kind kind, String entity, String consumer, long millis,
             return Optional.of(Kind.SKIP)
                     .filter(_ ->
                             entry.payload(PlannedSteps.getDefaultInstance()).hasSkippedAfter());
-        // A command can store several events, of which only the last has the outcome.
-        if (!entry.event().hasOutcome()) return Optional.empty();
-        return switch (entry.event().getMethod()) {
-            case ".Abandon" -> Optional.of(Kind.ABANDON);
-            case ".Settle" -> Optional.of(Kind.SETTLE);
-            default -> Optional.empty();
-        };
+        var event = StoredCalls.eventIn(entry);
+        if (event.getRecorded().getIntervention().getKind() == ProcessIntervention.Kind.ABANDONED)
+            return Optional.of(Kind.ABANDON);
+        return event.getReported().hasSettledAt() ? Optional.of(Kind.SETTLE) : Optional.empty();
     }
 }

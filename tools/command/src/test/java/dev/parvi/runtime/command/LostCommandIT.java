@@ -10,7 +10,6 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.store.StoreAdapter;
-import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventLog.Append;
@@ -24,6 +23,8 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessIntervention;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.StoredRejection;
 import dev.parvi.protobuf.Tombstone;
@@ -478,7 +479,7 @@ class LostCommandIT {
         both(A, command("one"));
         both("wire/w", command("run"));
         inOld(log, skip.clone());
-        inOld("wire/w", ofOperator(".Abandon", "first"), ofOperator(".Settle", "second"));
+        inOld("wire/w", abandonment(), settlement());
 
         assertThat(lost()).isEqualTo(6);
         assertThat(out)
@@ -489,15 +490,26 @@ class LostCommandIT {
                         "3 commands lost");
 
         inNew(log, skip.clone());
-        inNew("wire/w", ofOperator(".Abandon", "third"), ofOperator(".Settle", "fourth"));
+        inNew("wire/w", abandonment(), settlement());
 
         assertThat(lost()).as(out).isZero();
         assertThat(out).contains("0 commands lost, 3 repeated");
     }
 
-    /** The events of a process have an event of that process as their origin. */
-    private static EventRecord.Builder ofOperator(String method, String key) {
-        return command(key, Origin.ofEvent("wire-process", 1, "wire/w").name()).setMethod(method);
+    private static EventRecord.Builder abandonment() {
+        var event = ProcessEvent.newBuilder();
+        event.getRecordedBuilder().getInterventionBuilder().setKind(ProcessIntervention.Kind.ABANDONED);
+        return ofOperator(".Abandon", event.build());
+    }
+
+    private static EventRecord.Builder settlement() {
+        var event = ProcessEvent.newBuilder();
+        event.getReportedBuilder().getSettledAtBuilder().setSeconds(1);
+        return ofOperator(".Settle", event.build());
+    }
+
+    private static EventRecord.Builder ofOperator(String method, ProcessEvent event) {
+        return Logs.event(event).setTimeMillis(CUT).setMethod(method);
     }
 
     private static EventRecord.Builder command(String key) {

@@ -152,7 +152,7 @@ final class LostReport {
                         + " before you end the pause. If the event is not held yet, undo its second effect afterwards.";
             case ABANDON ->
                 "The process will continue with what was given up. Run parvi processes " + entity
-                        + " --abandon, or --cancel, before you end the pause.";
+                        + " --abandon before you end the pause.";
             case SETTLE ->
                 "Its effects were dealt with, so do not undo them again. Run parvi processes " + entity
                         + " --settle when they are reported.";
