@@ -105,6 +105,8 @@ final class OpenConsole implements AutoCloseable {
     }
 
     void picture(String name) {
+        // The header is sticky, and would cover the middle of the picture.
+        page.evaluate("scrollTo(0, 0)");
         page.screenshot(new Page.ScreenshotOptions()
                 .setPath(PICTURES.resolve(name + ".png"))
                 .setFullPage(true));
