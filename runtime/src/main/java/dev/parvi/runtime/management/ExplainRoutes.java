@@ -109,7 +109,13 @@ public final class ExplainRoutes {
                 .toList());
         var all = Stream.concat(own.stream(), ofCluster.latest(0).stream().filter(Conditions::isProblem))
                 .toList();
-        return json(known.addAllConditions(all).addAllFindings(Conditions.findingsOf(all)));
+        // The cluster reports some conditions of this entity too, which are no further findings.
+        var findings = all.stream()
+                .filter(each -> own.contains(each)
+                        || !each.getEntitiesList().equals(List.of(new EntityName(type, id).text()))
+                        || own.stream().noneMatch(found -> found.getName().equals(each.getName())))
+                .toList();
+        return json(known.addAllConditions(all).addAllFindings(Conditions.findingsOf(findings)));
     }
 
     /** Adds what waits for consumers. Returns what has failed or was given up for the entity. */
@@ -125,7 +131,9 @@ public final class ExplainRoutes {
                 | DamagedRecord
                 | CommandPipeline.Unreplayable
                 | IllegalArgumentException unread) {
-            known.getStoredBuilder().setProblem(describe(unread));
+            // The store has answered if a record is damaged. The entity reports that when it is loaded.
+            if (known.getProcess() || !(Failures.cause(unread) instanceof DamagedRecord))
+                known.getStoredBuilder().setProblem(describe(unread));
             return List.of();
         }
     }
