@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Writes events of the change feed as blocks, with the snapshots that keep long histories quick to load in the copy. Not thread-safe. */
+/**
+ * Writes events of the change feed as blocks. The feed contains no snapshots, so this class adds them. Otherwise, long histories would be slow to
+ * load in the copy. Not thread-safe.
+ */
 final class ChangeBlocks {
     private static final int SNAPSHOT_EVERY = 500;
     private static final int BLOCK_BYTES = 4 << 20;
@@ -83,8 +86,9 @@ final class ChangeBlocks {
     private Optional<ExportedSnapshot> snapshotOf(StoredEvent first, long last) {
         var entity = first.entity();
         var before = first.revision() - 1;
-        // Other persistent actors delete the events before a snapshot, possibly before the feed has shown them. The
-        // copy then needs that snapshot, so it is looked up for each run.
+        // Persistent actors other than Parvi's entities delete the events before a snapshot, possibly before the feed
+        // has delivered these events. The copy then needs the snapshot in their place. So for such an actor, a snapshot
+        // is looked up for each run of events.
         if (!first.record().startsWith(OWN_EVENT)) return load(entity, before, last);
         var held = ahead.get(entity);
         if (held != null) {

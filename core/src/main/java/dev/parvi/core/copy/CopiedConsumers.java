@@ -42,8 +42,8 @@ public final class CopiedConsumers {
                 .map(DeclaredConsumer::getName)
                 .toList();
         for (var type : released) StoreRetries.get(() -> positions.continueAfterImport(type, restored));
-        // The catalog has no entity types for the consumers that are no longer deployed. They cannot be matched with a
-        // prefix, so only a copy of the whole store stops them.
+        // For a consumer that is no longer deployed, the catalog does not record the entity type. It is thus unknown
+        // whether the consumer belongs to the prefix. So such consumers are stopped only if the whole store was copied.
         if (prefix.isEmpty())
             for (var consumer : others(catalog.getConsumers(), restored))
                 StoreRetries.get(() -> positions.stopIfNotCopied(consumer));
@@ -63,10 +63,14 @@ public final class CopiedConsumers {
         StoreRetries.get(() -> ImportMarks.open(new StoreAdapter(target), pending.getEntityType(), mark.build()));
     }
 
-    /** Returns the consumers that are no longer deployed. Their backlogs grow without end, so no copy includes their positions. */
+    /**
+     * Returns the consumers that are no longer deployed. A position is copied with the list of its unhandled events, and for these consumers that
+     * list grows without end. So no copy includes their positions.
+     */
     private static List<String> others(ConsumerCatalog catalog, List<String> restored) {
-        // Without this flag, the catalog may be incomplete, and a node searches the store for positions to find further
-        // consumers. It would mistake stopped positions for such consumers. So no consumer is returned and stopped.
+        // Without this flag, the catalog may lack some consumers, and nodes find them by searching the store for
+        // positions. Stopping a consumer stores a position, which that search would mistake for a missing consumer. So
+        // in this case, no consumer is stopped.
         if (!catalog.getHasPositions()) return List.of();
         return Stream.concat(
                         catalog.getFormerList().stream(),

@@ -48,7 +48,7 @@ public final class CopiedLogs {
                 .map(page -> page.orElseThrow().entities());
     }
 
-    /** Returns the entity types that have a log of import marks among these logs. */
+    /** Each entity type that has had an import has a log that records the import. Returns the types whose import logs are in this list. */
     static Stream<String> importedTypes(List<EntityExtent> logs) {
         return logs.stream()
                 .map(EntityExtent::entity)

@@ -18,9 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of one copy among the {@link Copies} of its store. While the copy takes cuts, the entry keeps nodes from removing data that the copy does
- * not have yet. A backup or standby also records the time of its last cut. Removals by age spare the data after that time, even while the copy does
- * not run. Thread-safe.
+ * Keeps nodes from removing data that an export, a backup or a standby has not copied yet. The <i>claim</i> is an entry in the {@link Copies} of the
+ * source, which nodes read before they remove data. The entry is held while the copy takes cuts (see the package description).
+ *
+ * <p>A backup or standby also records the time of its last cut. Removals by age spare the data after that time, even while the copy does not run.
+ * Thread-safe.
  */
 public final class CopyClaim implements AutoCloseable {
     private static final Duration REPORTED_EVERY = Duration.ofSeconds(5);
@@ -38,7 +40,10 @@ public final class CopyClaim implements AutoCloseable {
     /** The copy has all commands that were acknowledged before this time. Null for an export. */
     private @Nullable Instant reached;
 
-    /** The revision of the log of copies at which this claim was entered, which identifies the claim; 0 while there is no claim. */
+    /**
+     * The revision of the {@link Copies} that added this claim, or 0 while there is no claim. A claim that was lost and added again gets another
+     * revision, so this value identifies the claim.
+     */
     private long since;
 
     private boolean hasCut;
@@ -59,8 +64,8 @@ public final class CopyClaim implements AutoCloseable {
     }
 
     /**
-     * @param last the last cut of the copy; an empty one if it has none yet
-     * @param identify may change the entries of other copies; it is called with each report to the store
+     * @param last the last cut of the copy; the default instance if it has no cut yet
+     * @param identify called with each update of the entry. A backup uses it to record its id, and to remove its entries under other names
      */
     public static CopyClaim of(
             EventStore source, String name, ExportCut last, CopyHost host, Consumer<CopyTimes.Builder> identify) {
@@ -74,7 +79,7 @@ public final class CopyClaim implements AutoCloseable {
      * The state of the claim at the beginning of one attempt to take a cut.
      *
      * @param since identifies the claim; 0 if there is none
-     * @param known a revision of the log of copies that was stored before the attempt
+     * @param known a revision of the {@link Copies} that was stored before the attempt
      */
     record Round(long since, long known) {}
 
@@ -105,7 +110,7 @@ public final class CopyClaim implements AutoCloseable {
         renew();
     }
 
-    /** Records that the cuts so far cannot be restored. */
+    /** Records that the copy is damaged, so that none of its cuts so far can be restored. */
     public synchronized void onCutsLost() {
         hasCut = false;
     }
@@ -117,7 +122,7 @@ public final class CopyClaim implements AutoCloseable {
         else copies.putWithoutCut(name, true);
     }
 
-    /** Reports to the store if that is due. Call it often. */
+    /** Renews the entry in the store if the last renewal was long enough ago. Call it often, because the entry expires after {@link #LEASE}. */
     public synchronized void renew() {
         if (host.nanos() - reportNanos >= 0 && (since != 0 || reached != null))
             StoreRetries.get(() -> report(since != 0));

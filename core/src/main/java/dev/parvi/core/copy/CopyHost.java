@@ -26,7 +26,7 @@ public interface CopyHost extends InstantSource {
         }
     };
 
-    /** Returns a time that is never set back, for measuring. */
+    /** Returns a monotonic time, for measuring durations. */
     default long nanos() {
         return TimeUnit.MILLISECONDS.toNanos(millis());
     }

@@ -34,8 +34,8 @@ public final class Export {
         this.prefix = prefix;
         this.progress = progress;
         var role = RoleChanges.read(store);
-        // A standby or an unfinished copy stores its entities in parallel, so its feed is not in the order of the
-        // commands. No place in that feed is a cut.
+        // An export relies on the feed to reach a consistent state. A standby or an unfinished copy stores its entities
+        // in parallel, so its feed may have an effect before its cause. Such a store therefore cannot be exported.
         if (!role.isPrimary())
             throw new TransferFailure("Only a primary can be exported, but " + RoleChanges.describe(role));
     }

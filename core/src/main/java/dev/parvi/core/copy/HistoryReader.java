@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Writes the blocks with the history of one entity, up to its head at the time of the listing. */
+/** Writes the blocks with the history of one entity, up to the head that the entity had when the store's entities were listed. */
 final class HistoryReader {
     private static final int BLOCK_EVENTS_MAX = 1_000;
     private static final long BLOCK_BYTES_MAX = 256 << 10;
@@ -55,9 +55,9 @@ final class HistoryReader {
     }
 
     /**
-     * Reads the head again, after a read has found no events although the listed head is not reached. The store may have discarded last events that
-     * were never acknowledged, and the head is then lower now. If the head is unchanged, the events were deleted on purpose, and an import may treat
-     * them as deleted too.
+     * Called when a read has found no further events, although the listed head is not reached. Reads the head again to distinguish two causes. If the
+     * head is lower, the store has discarded last events that were never acknowledged. If the head is unchanged, the events were deleted on purpose,
+     * and an import may treat them as deleted too.
      */
     private void confirmHead() {
         head = Math.min(head, StoreRetries.get(() -> store.head(extent.entity())));

@@ -17,13 +17,13 @@ import java.time.Instant;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Stores the content of an export in another store. If the target has no entities with the prefix, the import pauses it, and its consumers later
- * continue at the positions that they had in the source. Until such an import is complete, no node starts on the target, unless {@code parvi promote
- * --force} opens it.
+ * Stores the content of an export in another store. If the target has no entities with the prefix, the import leaves the target paused until an
+ * operator resumes it. The consumers then continue at the positions that they had in the source. Until such an import is complete, no node starts on
+ * the target, unless {@code parvi promote --force} opens it.
  *
- * <p>If the target has entities, the import adds only the missing entities and events. Appends are fenced, so nothing is overwritten. The import ends
- * with {@link TransferFailure} at an entity whose history differs from the export, or cannot be compared because the export no longer has the events.
- * Identical events are skipped, so an interrupted import can be repeated.
+ * <p>If the target has entities, the import adds only the missing entities and events. Each append names the revision that it expects, so nothing is
+ * overwritten. The import ends with {@link TransferFailure} at an entity whose history differs from the export, or cannot be compared because the
+ * export no longer has the events. Identical events are skipped, so an interrupted import can be repeated.
  *
  * <p>An export from before a deletion still has the entity. Importing it into an empty store brings the entity back, and it must be deleted again.
  */
@@ -127,8 +127,8 @@ public final class Import {
         var primary = RoleChanges.primary(role.role(), cut)
                 .setGeneration(RoleChanges.nextGeneration(role.role(), cut, host))
                 .setLostSinceMillis(cut.getEarliestMillis());
-        // An import that only adds to existing entities has stopped the consumers of their types. The other consumers
-        // may continue, so the store is not paused.
+        // If the target was in use and the import has only added to it, the consumers of the imported types are already
+        // stopped. The other consumers may continue, so the store is not paused.
         var onlyAdds = role.isPrimary() && !role.isPaused();
         RoleChanges.store(target, role, onlyAdds ? primary : RoleChanges.paused(primary));
     }

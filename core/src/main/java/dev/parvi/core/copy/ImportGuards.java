@@ -17,7 +17,10 @@ import dev.parvi.protobuf.StoreRole;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What every import does before it stores events that no node has decided: it keeps nodes away, stops consumers, and invalidates indexes. */
+/**
+ * Prepares a store for an import. An import writes events directly to the store, so nodes, consumers and indexes do not expect them. This class
+ * therefore keeps nodes from starting, stops consumers, and invalidates indexes.
+ */
 public final class ImportGuards {
     private final EventStore target;
     private final Map<String, Boolean> types = new ConcurrentHashMap<>();
@@ -68,7 +71,10 @@ public final class ImportGuards {
         });
     }
 
-    /** Records where the import of a Pekko journal ends, unless an earlier pass has done so. No node may run. */
+    /**
+     * Records the place in the feed where the events imported from a Pekko journal end, unless that place is already recorded. Call it only while no
+     * node is running.
+     */
     public void finishJournal(String type) {
         var logs = new StoreAdapter(target);
         var state = StoreRetries.get(() -> ImportMarks.read(logs, type));
@@ -81,8 +87,9 @@ public final class ImportGuards {
     }
 
     /**
-     * Returns the time of the last event of the type that a node has stored, or 0. The consumers of a copy skip the events up to that time, so a time
-     * in the future would hide new events. The result is therefore never later than now.
+     * Returns the time of the type's last event that a node stored, as opposed to an import, or 0 if there is none. In a copy of the store, a
+     * consumer that starts after the import skips all events up to that time ({@link FeedAfterImport}). A time in the future would make it skip new
+     * events, so the result is never later than the current time.
      */
     long servedUntilMillis(String type) {
         if (!StoredCatalog.typesIn(StoreRetries.catalog(target)).contains(type)) return 0;

@@ -31,7 +31,7 @@ public final class ImportedEntity {
     private static final int APPEND_EVENTS_MAX = 200;
     private static final long APPEND_BYTES_MAX = 512 << 10;
     private static final int SNAPSHOTS_KEPT = 2;
-    /** The writer of the placeholders for deleted events, which a store appends if it cannot skip revisions ({@link EventStore#skipTo}). */
+    /** A store that cannot skip the revisions of deleted events appends placeholders instead ({@link EventStore#skipTo}). This is their writer. */
     private static final String FILLER = "parvi-import";
 
     private final EventStore target;
@@ -59,8 +59,9 @@ public final class ImportedEntity {
      * @param beforeAppend called before each append; it is never called if the target already has all events
      */
     ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
-        // The target may have written its own entries to the log of a topic, so the two logs may differ. Only the last
-        // entry counts, so the difference is harmless, and these logs are not compared.
+        // Parvi keeps a log about each Kafka topic. The target may have written its own entries to that log, so it may
+        // differ from the log in the export. Only the last entry counts, so the difference is harmless, and these logs
+        // are not compared.
         this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
         this.beforeAppend = beforeAppend;
         this.target = target;
@@ -68,8 +69,8 @@ public final class ImportedEntity {
     }
 
     /**
-     * Stores events from the change feed, and returns the totals that are new to the target. A gap before the events is an error, unless a removal
-     * explains it.
+     * Stores events from the change feed, and returns the totals that are new to the target. A gap between the target's head and these events is an
+     * error, unless the first event makes earlier events unnecessary, as a tombstone or a checkpoint does.
      */
     Totals storeChanges(ExportedEvents run) {
         readHead(run.toBuilder().setContinues(true).build());
@@ -92,8 +93,8 @@ public final class ImportedEntity {
     }
 
     /**
-     * If {@link #storeChanges} would only make one append to a copy with this head, returns that append. Returns null if it would do more, such as
-     * save a snapshot.
+     * Returns the single append that stores this run of events in a target with this head. Returns null if the run needs more than one append, or
+     * other work such as saving a snapshot. The caller must then use {@link #storeChanges}.
      */
     static @Nullable Append plainAppend(ExportedEvents run, long head) {
         var isSmall = run.getEventsCount() <= APPEND_EVENTS_MAX && run.getSerializedSize() <= APPEND_BYTES_MAX;
@@ -116,7 +117,7 @@ public final class ImportedEntity {
         return CommandPipeline.isTombstone(lastOf(block));
     }
 
-    /** Returns the last event of an entity in the block, or an empty one. */
+    /** Returns the last event in the block. Returns the default instance if the block has no events, or belongs to one of Parvi's own logs. */
     public static EventRecord lastOf(ExportedEvents block) {
         if (block.getEventsCount() == 0 || !DataKind.isEntity(block.getEntity()))
             return EventRecord.getDefaultInstance();
@@ -142,8 +143,8 @@ public final class ImportedEntity {
         for (var event : block.getEventsList()) add(event);
         flush();
         if (block.getEnds() && !isSame) requireSame(reached);
-        // If the target has later events than the export, it may have deleted data that the export's snapshot still
-        // contains. It does not need that snapshot either, so the snapshot is not saved.
+        // If the target has later events than the export, these events may have erased data that the export's snapshot
+        // still contains. The snapshot is therefore saved only if both histories end at the same revision.
         if (block.hasSnapshot() && head == reached) save(block.getSnapshot());
     }
 

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Records the generations that were taken on this machine, as empty files. Two restores must not take the same generation, but an export or a
- * read-only backup cannot record which are taken. A generation is a count of minutes of the clock, so a restore that starts some minutes later gets a
- * greater generation anyway. A file is therefore needed only for minutes, and the folder for temporary files keeps it long enough.
+ * Keeps two restores on this machine from taking the same generation, the number that keeps the events after a restore apart from lost events. An
+ * export or a read-only backup cannot record which generations are taken, so this class records each generation as an empty file.
+ *
+ * <p>A generation is derived from the clock, in minutes. A restore that starts some minutes later therefore gets a greater generation anyway. So a
+ * file is needed only for minutes, and can be kept in the folder for temporary files.
  */
 final class MachineGenerations {
     private MachineGenerations() {}

@@ -55,8 +55,9 @@ final class OlderExports {
     }
 
     /**
-     * If a cut does not list its pending imports, infers them from the target. Copying gives an import mark to each type that gets events, and this
-     * method looks for these marks. So the copy must be complete.
+     * If a cut does not list its pending imports (see the package description), infers them from the target. While a copy is stored, each entity type
+     * that gets events also gets an import mark in the target. This method examines the types with such a mark, so call it only when the copy is
+     * complete.
      *
      * @param catalog the catalog of the source
      */
@@ -65,8 +66,8 @@ final class OlderExports {
         var pending = CopiedLogs.pages(target, DataKind.IMPORTS.prefix())
                 .flatMap(CopiedLogs::importedTypes)
                 .filter(type -> EntityName.prefixOf(type).startsWith(prefix))
-                // If the cut has no progress, a type in the catalog may have had consumers at unknown positions. It is
-                // left out, so that its consumers stay stopped.
+                // If the cut lacks the positions of consumers, it is unknown where the consumers of a type in the
+                // catalog were. Such a type is left out, so that its consumers stay stopped.
                 .filter(type ->
                         cut.getHasProgress() || !StoredCatalog.typesIn(catalog).contains(type))
                 .flatMap(type -> pendingOf(target, cut, catalog, type).stream())
@@ -77,8 +78,9 @@ final class OlderExports {
     }
 
     /**
-     * Infers whether the source had a pending import of this type. The first worker after an import gives each consumer a stopped position. So if the
-     * type has events from a Pekko journal, but no positions, that worker has not run yet.
+     * Infers whether the source had a pending import of this type. After an import, the first consumer worker that starts stores a stopped position
+     * for each consumer. The import is therefore pending if such a position exists. It is also pending if the type has events from a Pekko journal
+     * but no positions, because no worker has started yet.
      */
     private static Optional<PendingImport> pendingOf(
             EventStore target, ExportCut cut, ExportHeader catalog, String type) {
@@ -97,8 +99,9 @@ final class OlderExports {
         return Optional.of(PendingImport.newBuilder()
                 .setEntityType(type)
                 .setStopsAll(!stops.contains(""))
-                // Imports of exports and of journals both stop consumers, but only the import of a journal has an end.
-                // The import of an export begins a new generation, so generation 0 indicates a journal.
+                // Only the import of a Pekko journal records where it ends. But the import of an export also stops
+                // consumers, so stopped positions do not show which kind it was. The import of an export begins a new
+                // generation, so generation 0 indicates a journal.
                 .setHasEnd(hasJournal && (stops.isEmpty() || cut.getGeneration() == 0))
                 .build());
     }
@@ -121,8 +124,8 @@ final class OlderExports {
     }
 
     /**
-     * A cut needs {@code served_until_millis} of a finished import. If the mark lacks that time, derives it from the events that follow the end of
-     * the import.
+     * Adds {@code served_until_millis} to the mark of a finished import that lacks it. That field is the time of the last event that a node stored
+     * before the import, and a cut needs it. The result lies before the times of all events that follow the import in the feed.
      */
     static ImportMark completed(EventStore store, String type, ImportMark mark) {
         if (mark.getEnd().isEmpty() || mark.hasServedUntilMillis()) return mark;

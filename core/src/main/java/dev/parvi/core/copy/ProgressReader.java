@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the timers of consumers, and their positions in a form that any store can use. After its first call, it writes only what has changed. Not
- * thread-safe.
+ * Reads the timers and positions of consumers from the source, and writes them as blocks. The cursor in a position is valid in one store only, so it
+ * is replaced with a <i>backlog</i>: the events that are not handled yet. After the first cut, only changes are written. Not thread-safe.
  */
 final class ProgressReader {
     private static final int PAGE = 500;
@@ -56,8 +56,8 @@ final class ProgressReader {
     private static final int SCAN_FACTOR_MAX = 8;
 
     /**
-     * A timer that was sent is removed from the copy only when all timers of its worker are read again. They are read again when the changes since
-     * the last complete read exceed this number plus the number of timers that it found.
+     * A timer that has fired stays in the copy until all timers of its worker are read again. Such a complete read is repeated after a number of
+     * changes: this constant, plus the number of timers that the last complete read found.
      */
     private static final int CHANGES_MIN = 10_000;
 
@@ -68,13 +68,13 @@ final class ProgressReader {
     private final WorkerPool threads;
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
 
-    /** The logs in which the last {@link #readPositions} has found no position. */
+    /** The position logs of the workers that had no position yet at the last call of {@link #readPositions}. */
     private final Queue<PositionLog> unstarted = new ConcurrentLinkedQueue<>();
 
     /** The state of the import of each entity type, as it was read before the positions. */
     private final Map<String, ImportMarks.State> imports = new TreeMap<>();
 
-    /** The marks of these imports, completed for the copy. */
+    /** The marks of these imports by entity type, after {@link OlderExports} has added any missing fields. */
     private final Map<String, ImportMark> marks = new TreeMap<>();
 
     private PendingImports writtenImports = PendingImports.getDefaultInstance();
@@ -92,8 +92,9 @@ final class ProgressReader {
     }
 
     /**
-     * Reads the imports of these types, and returns whether any has changed. Call it before {@link #readPositions}. A worker first stops the
-     * positions, and then closes the import. So if an import is found closed, the positions that are read afterwards are already stopped.
+     * Reads the imports of these types, and returns whether any has changed. After an import, a worker first marks the positions of the consumers as
+     * stopped, and then marks the import as closed. So call this method before {@link #readPositions}: if it finds an import closed, the positions
+     * that are read afterwards are already stopped.
      */
     boolean readImports(List<String> types) {
         var hasChanged = false;
@@ -141,7 +142,10 @@ final class ProgressReader {
                 .contains(true);
     }
 
-    /** Reads the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
+    /**
+     * Reads the positions that have changed, and writes the timers of their workers. A position must not be newer than the cut, so call this method
+     * before the feed is read.
+     */
     void readPositions(ConsumerCatalog consumers, String prefix) {
         unstarted.clear();
         var quarters = new ArrayList<Runnable>();
@@ -178,7 +182,7 @@ final class ProgressReader {
         });
     }
 
-    /** One worker of the source. */
+    /** One worker of a consumer in the source store, with what was last copied of it. */
     private final class Source {
         private final String consumer;
         private final String type;
@@ -193,7 +197,7 @@ final class ProgressReader {
         private long changesLeft;
         private @Nullable Scan scan;
 
-        /** Whether the position that was written last is stopped after an import. */
+        /** Whether the last copied position shows that the worker is stopped because of an import, and waits for an operator. */
         private boolean waits;
 
         private Source(DeclaredConsumer consumer, int worker) {
@@ -210,8 +214,9 @@ final class ProgressReader {
             var position = Objects.requireNonNull(imports.get(type)).isOpen() ? Optional.of(stopped(stored)) : stored;
             if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
             isDivided = Positions.isDivided(position);
-            // The worker of a quarter can be divided into smaller workers, and then removes its timers. If that
-            // happened while the timers were read, some may be missing, so the division is checked again.
+            // A worker that reads a quarter of the feed can be divided into four smaller workers, and then removes its
+            // own timers. If that happened while the timers were read, some may be missing. So this checks again
+            // whether the worker is divided.
             if (!isDivided && writeTimers() && !Workers.isPart(worker))
                 isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
             known = log.positionRevision();
@@ -219,8 +224,8 @@ final class ProgressReader {
         }
 
         /**
-         * Marks the position as stopped, as the first worker after an import will do. Without that mark, the backlog of the position would list all
-         * imported entities.
+         * Returns the position marked as stopped. After an import, the first worker that starts stores this mark in the source, but no worker may
+         * have started yet. Without the mark, the backlog of the position would list all imported entities.
          */
         private static ConsumerPosition stopped(Optional<ConsumerPosition> stored) {
             var position = stored.orElse(ConsumerPosition.getDefaultInstance());

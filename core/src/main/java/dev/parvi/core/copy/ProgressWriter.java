@@ -57,8 +57,8 @@ final class ProgressWriter {
         for (var timers : StoreRetries.all(
                 block.getReplacedList(), entity -> target.timers().of(log.name(), entity)))
             for (var timer : timers) if (!wanted.remove(timer)) changes.add(cancellation(timer));
-        // Cassandra orders changes with the same revision by their appends. So the cancellations get an append of their
-        // own, before the new timers.
+        // A cancellation and a new timer can have the same revision. Cassandra then lets the change of the later append
+        // win. So the cancellations get an append of their own, before the new timers.
         change(log, changes);
         change(log, wanted.stream().map(Change::set).toList());
         for (var part : StoreRetries.inParts(all))
@@ -108,7 +108,10 @@ final class ProgressWriter {
         return !pending.isEmpty();
     }
 
-    /** Stores the positions. Call it when all events so far are stored. Events that are not in the target's feed yet will be delivered again. */
+    /**
+     * Stores the positions. Call it when all events so far are stored. Each position gets a cursor near the current end of the target's feed, so
+     * events that reach that feed later are delivered again.
+     */
     void flush() {
         if (pending.isEmpty()) return;
         var end = NamedCursor.placeOf(StoreRetries.get(target::recentCursor));
@@ -122,8 +125,8 @@ final class ProgressWriter {
                 requireAlone(StoreRetries.get(() -> target.append(append)) instanceof Appended);
             }
             var cursor = worker.block.getAtStart() ? "" : RestoredFeed.cursorOf(name, before + 1, head, end);
-            // A position may hold the cursor of an unfinished pass over the alarms. That cursor is valid in one store
-            // only, so it is cleared, and the pass begins again.
+            // The worker of an alarm lists all entities to set their timers, and keeps the cursor of that listing in
+            // its position. The cursor is valid in one store only, so it is cleared, and the listing begins again.
             var position = worker.block.getPosition().toBuilder()
                     .setCursor(cursor)
                     .clearAlarms()

@@ -11,11 +11,14 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call {@link #switchOver} or {@link #force}. All can be repeated. */
+/**
+ * Makes a store a primary. The caller calls {@link #begin}, becomes the only writer of the store, and then calls {@link #switchOver} or
+ * {@link #force}. Each step can be repeated after an interruption.
+ */
 public final class Promotion {
     /**
-     * The limit for the last round of copying before the seal. One more round follows the seal and takes about the same time, and clients must wait
-     * for it. So if the last round exceeds this limit, the switchover fails and the primary is not sealed.
+     * The time limit for the last round of copying before the old primary is sealed. One more round follows the seal and takes about the same time,
+     * and no store serves clients during that round. So if the limit is exceeded, the switchover fails and the primary is not sealed.
      */
     private static final Duration ROUND_MAX = Duration.ofMinutes(1);
 
@@ -45,9 +48,9 @@ public final class Promotion {
                 throw new TransferFailure("The store has no complete state, because " + RoleChanges.describe(known)
                         + ": repeat parvi restore");
             if (!known.isStandby()) {
-                // The successor of a sealed store has stored further events in the same generation. This store would
-                // reuse their revisions, so it needs a new generation. Nodes may start as soon as the seal is gone, so
-                // the generation begins first.
+                // After this store was sealed, its successor has stored further events in the same generation. This
+                // store would reuse their revisions, so it needs a new generation. Nodes may start as soon as the seal
+                // is gone, so the new generation begins before the seal is removed.
                 if (!Seal.successorOf(store).isEmpty()) force();
                 Seal.remove(store, clock);
                 return;
@@ -98,8 +101,8 @@ public final class Promotion {
     }
 
     /**
-     * Copies until a round is short enough for the seal. If that fails, the primary is not sealed and still serves, so this store becomes a standby
-     * again.
+     * Copies in rounds until a round is quick. Clients must wait for one more round after the seal, so that round should be quick too. If this method
+     * fails, the primary is not sealed and still serves, so this store becomes a standby again.
      */
     private void catchUp(Standby standby) {
         try {
@@ -122,8 +125,8 @@ public final class Promotion {
     }
 
     /**
-     * Starts a new generation, and pauses the store. A standby continues from its last cut, and any other store from all that it has. For a standby,
-     * returns the time since which commands may be lost.
+     * Starts a new generation, and pauses the store. A standby is promoted in the state of its last cut. Any other store, such as a restored
+     * database, is promoted with all events that it has. For a standby, returns the time since which commands may be lost.
      */
     public Optional<Instant> force() {
         var known = RoleChanges.read(store);
@@ -152,8 +155,8 @@ public final class Promotion {
     }
 
     /**
-     * Invalidates the indexes, so that nodes build them again. A copy has no indexes, and the indexes of a restored database may be newer than its
-     * events.
+     * Stores the new role. It first invalidates the indexes, so that nodes build them again: a copy has no indexes, and the indexes of a restored
+     * database may be newer than its events.
      */
     private void finish(StoredRole known, StoreRole.Builder primary) {
         StoredIndexes.invalidate(store);

@@ -33,8 +33,8 @@ final class PurgeCopy {
     }
 
     /**
-     * Returns the logs with removed events on the next page. A purge stores the outcomes that it keeps before it removes events. So call this before
-     * a cut, which then contains these outcomes.
+     * Lists the next page of the primary, and returns its logs from which events were removed. Before a purge removes events, it saves the outcomes
+     * of their commands in another log, and the standby needs these outcomes too. So call this method before a cut, and {@link #repeat} after it.
      */
     List<EntityExtent> next() {
         if (cursor.isEmpty()) {
@@ -50,14 +50,15 @@ final class PurgeCopy {
     }
 
     /**
-     * Repeats the removals in the standby. Other persistent actors delete events once they have saved a snapshot. The standby may lack that snapshot
-     * and would then need the events, so their events are not removed.
+     * Repeats the removals in the standby. Persistent actors other than Parvi's entities delete events once they have saved a snapshot. The standby
+     * may lack that snapshot and would then need the events, so the removals of such actors are not repeated.
      */
     void repeat(List<EntityExtent> purged) {
         for (var extent : purged) {
             var id = extent.entity();
-            // If the standby lacks the last removed event, the removal is usually done and is skipped. But an earlier
-            // process may have ended in the middle of a removal, so the first pass skips none.
+            // If the last removed event is already gone from the standby, the removal is usually complete and can be
+            // skipped. But an earlier process may have ended in the middle of a removal, so the first pass over the
+            // primary skips no removal.
             if (passes > 1 && StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
             var isPurged = !DataKind.isEntity(id)
                     || StoreRetries.event(target, id, extent.deleted() + 1)

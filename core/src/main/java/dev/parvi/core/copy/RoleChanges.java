@@ -7,7 +7,7 @@ import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.StoreRole;
 import java.util.UUID;
 
-/** Changes the {@link StoredRole} of a store, and waits for it. */
+/** Reads and changes the {@link StoredRole} of a store. The methods block until the store has answered. */
 public final class RoleChanges {
     private RoleChanges() {}
 
@@ -63,8 +63,8 @@ public final class RoleChanges {
     }
 
     /**
-     * Pauses a primary. A node of release 7 refuses a paused store, and prints the source in its message. So the source is set to a text that
-     * explains the pause.
+     * Marks the role of a primary as paused. A node of release 7 refuses to start on a paused store, and prints the field {@code source} in its error
+     * message. That field is therefore set to a text that explains the pause.
      */
     public static StoreRole.Builder paused(StoreRole.Builder primary) {
         return primary.setKind(StoreRole.Kind.PAUSED).setSource("another store, and waits for parvi store resume");

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * store do not see the seal. They keep answering queries from memory until they reach the store.
  */
 public final class Seal {
-    /** The successor of a store that an operator has sealed. */
+    /** Recorded as the successor if an operator seals a store by hand, so that no particular store takes over. */
     public static final String UNNAMED = "another store";
 
     private Seal() {}
@@ -47,7 +47,7 @@ public final class Seal {
         if (hasCopier.test(removeAll(store, hasCopier, "", host))) awaitLeases(host);
     }
 
-    /** Returns the roster that was replaced, or needed no change. */
+    /** Removes all members if {@code isNeeded} accepts the current roster. Returns the roster as it was before. */
     private static Roster removeAll(EventStore store, Predicate<Roster> isNeeded, String successor, CopyHost host) {
         while (true) {
             var roster = roster(store);

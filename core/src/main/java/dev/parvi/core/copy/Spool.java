@@ -74,7 +74,10 @@ final class Spool {
         }
     }
 
-    /** Passes the blocks that the role names to the consumer. Returns false if there are none, or they are removed. */
+    /**
+     * Passes the blocks of the last cut to {@code onBlock}. The role records which revisions of the log hold them. Returns false if there are no
+     * blocks, or they were already applied and removed.
+     */
     static boolean replay(EventStore store, StoreRole role, Consumer<ExportBlock> onBlock) {
         if (role.getSpooledLast() < Math.max(1, role.getSpooledFirst())
                 || StoreRetries.event(store, LOG, role.getSpooledFirst()).isEmpty()) return false;

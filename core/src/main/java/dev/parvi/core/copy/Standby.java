@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Standby implements ContinuousCopy {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** While the source is listed again, each cut first spends this time on the listing. */
+    /**
+     * A standby that may lack events copies all histories again, while it continues to take cuts. It spends this time on that work before each cut.
+     */
     private static final long LISTING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final CopyHost clock;
@@ -57,8 +59,9 @@ public final class Standby implements ContinuousCopy {
     }
 
     /**
-     * Returns whether the stored cursor lacks the name that the source's cursors have ({@link NamedCursor}). After a failover of the source's
-     * database, a cursor can skip events. Only the name would reveal that, so without it the source must be listed again.
+     * Returns whether the stored cursor has no name, although the source gives its cursors names ({@link NamedCursor}). After a failover of the
+     * source's database, an old cursor can skip events, and only its name reveals that. A cursor without a name therefore cannot be trusted, and all
+     * histories must be copied again.
      */
     private static boolean lacksName(EventStore source, String cursor) {
         return !source.unchecked(cursor).equals(cursor)
@@ -67,7 +70,7 @@ public final class Standby implements ContinuousCopy {
     }
 
     /**
-     * Makes an empty store a standby, or changes the addresses in one.
+     * Makes an empty store a standby. If the target is already a standby of this source, only updates the two URLs.
      *
      * @param sourceUrl the URL of the source, without a password
      * @param clientUrl where clients reach the primary; may be empty
@@ -129,8 +132,8 @@ public final class Standby implements ContinuousCopy {
         var purged = purges.next();
         var cut = copyCut(false);
         purges.repeat(purged);
-        // Cassandra's feed advances only while it is read. The copied positions refer to the target's feed, so that
-        // feed is kept moving.
+        // The feed of a Cassandra store advances only while it is read, and no consumer reads the feed of a standby.
+        // The copied positions get their cursors from that feed, so this call advances it.
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
         claim.renew();
         return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));

@@ -78,7 +78,8 @@ public final class StoreReader implements AutoCloseable {
     }
 
     /**
-     * Returns the checkpoint of a new copy. The feed's cursor is taken before the listing begins, so every event is in the listing or in the feed.
+     * Returns the checkpoint of a new copy. A copy first lists all entities and reads their histories, and then reads the feed. The feed's cursor is
+     * taken before the listing begins, so every event is either in a listed history or after the cursor.
      */
     public static ExportCheckpoint start(EventStore store, String prefix) {
         var cursor = StoreRetries.get(store::recentCursor);
@@ -103,8 +104,8 @@ public final class StoreReader implements AutoCloseable {
     }
 
     /**
-     * Returns whether the copy may lack events until it lists the store again. This concerns only a delayed feed, as on Cassandra. The checkpoint's
-     * complete cursor records how far the copy is known to have all events. If it differs from the feed cursor, events may be missing.
+     * Returns whether the copy may lack events, so that it must list the store again. That can happen only with a delayed feed, as on Cassandra. The
+     * checkpoint has two cursors: how far the feed was read, and how far the copy is known to have all events. If they differ, events may be missing.
      */
     public boolean mayLackEvents() {
         return !store.isFeedPrompt() && !checkpoint.getCompleteCursor().equals(checkpoint.getFeedCursor());
@@ -122,7 +123,7 @@ public final class StoreReader implements AutoCloseable {
         catalog = null;
     }
 
-    /** Makes the next cut contain all positions, even if they have not changed or take long. */
+    /** Makes the next cut contain all positions, even if they have not changed, or scanning their backlogs takes long. */
     void repeatPositions() {
         progress.repeat();
     }
@@ -160,13 +161,15 @@ public final class StoreReader implements AutoCloseable {
     /**
      * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
      *
-     * <p>Each attempt is a <i>round</i>, which reads the positions and then the feed. A removal could meanwhile delete events that these positions
-     * still count as unhandled. The claim prevents that, so if the claim was lost, the round is repeated with later positions. After a slow round,
-     * the positions are much older than the cut. So a slow round is also repeated, if it was the first round or took less than half as long as the
-     * previous round.
+     * <p>Each attempt is a <i>round</i>, which reads the positions of the consumers and then the feed. Meanwhile, nodes could remove events that
+     * these positions still count as unhandled. The {@link CopyClaim} prevents such removals, so the round is repeated if the claim was lost during
+     * it.
      *
-     * <p>A round is also repeated if an import or a consumer has begun during it. The copy would otherwise deliver the imported events, or begin the
-     * consumer at another event.
+     * <p>After a slow round, the positions are much older than the cut. A slow round is therefore repeated too, as long as the rounds get faster: if
+     * it was the first round, or took less than half as long as the previous round.
+     *
+     * <p>A round is also repeated if an import or a consumer has begun during it. Otherwise, consumers of the copy would receive the imported events,
+     * or the new consumer would start at a different event than in the source.
      */
     public ExportCut cut() {
         var before = catalog;

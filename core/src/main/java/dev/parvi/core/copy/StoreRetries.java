@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Repeats requests while the store is unavailable, for example because of other load. All requests can be repeated safely, because appends
- * identify their writers.
+ * Repeats requests while the store is unavailable, for example because of other load. Even an append can be repeated safely: it carries the id of its
+ * writer, so the store recognizes an append that it already has.
  */
 public final class StoreRetries {
     private static final Duration MAX = Duration.ofMinutes(1);

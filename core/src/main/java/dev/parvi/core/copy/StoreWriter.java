@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the blocks of a {@link StoreReader} in another store. Entities are stored in parallel. Blocks can be repeated, so an interrupted copy
- * continues from any earlier one. Not thread-safe.
+ * Stores the blocks of a {@link StoreReader} in another store. Entities are stored in parallel. Blocks can be repeated, so an interrupted copy can
+ * continue from any earlier block. Not thread-safe.
  */
 public final class StoreWriter implements AutoCloseable {
     private static final int THREADS = 64;
@@ -49,21 +49,22 @@ public final class StoreWriter implements AutoCloseable {
     private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
     private final ImportGuards guards;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    /** The consumers whose logs of steps have appeared in the blocks so far. */
+    /** A consumer records its steps in logs of its own. This set has the names of the consumers whose logs have appeared in the blocks so far. */
     private final Set<String> writers = new HashSet<>();
 
     private @Nullable ExportHeader catalog;
 
     /**
-     * Whether copied histories may still be missing from the target's feed. Positions must then wait for the feed, or consumers would get these
-     * events again. Stored outcomes usually make a repeated event harmless. But if a consumer has skipped an event, there is no such outcome, and the
-     * event would now take effect.
+     * Whether copied histories may still be missing from the target's feed. Positions are then stored only after the feed has caught up, because
+     * consumers would otherwise get these events again. A repeated event is usually harmless, because the stored outcome of its command prevents a
+     * second effect. But an event that a consumer has skipped has no such outcome, and would take effect when it is repeated.
      */
     private boolean mayFeedLackHistories = true;
 
     /**
      * @param prefix the start of the wanted ids; empty for all
-     * @param isCopy whether the target has nothing with this prefix from elsewhere. Otherwise histories are compared, and consumers are not restored
+     * @param isCopy whether all data with this prefix in the target comes from this copy. If false, existing histories are compared with the blocks,
+     *     and the positions and timers of consumers are not stored
      */
     public StoreWriter(EventStore target, String prefix, boolean isCopy, CopyHost host) {
         this.target = target;
@@ -76,7 +77,7 @@ public final class StoreWriter implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the histories that were stored, and what changes have added to them. */
+    /** Returns the numbers of entities, events and snapshots that were stored so far, from histories and from the change feed. */
     public Totals totals() {
         return tally.totals();
     }
@@ -119,7 +120,7 @@ public final class StoreWriter implements AutoCloseable {
         }
     }
 
-    /** The blocks of an entity are stored in order, because they all take the same lane. */
+    /** A thread with its queue of blocks. All blocks of an entity go to the same lane, so they are stored in order. */
     private record Lane(ExecutorService thread, Queue<Work> waiting) {}
 
     private void submit(Work work) {
@@ -163,7 +164,10 @@ public final class StoreWriter implements AutoCloseable {
         tally.sum(CopiedLogs.counted(id, stored));
     }
 
-    /** Most runs need only one append at the head, and these appends are sent together. The remaining runs are stored afterwards, one at a time. */
+    /**
+     * Stores runs of changes. A <i>run</i> is a sequence of consecutive events of one entity. Most runs need only one append at the head, and these
+     * appends are sent together. The remaining runs are stored afterwards, one at a time.
+     */
     private void storeChanges(List<ExportedEvents> runs) {
         var appends =
                 isCopy && runs.size() > 1 ? startPlainAppends(runs) : Map.<Integer, CompletableFuture<Boolean>>of();
@@ -177,7 +181,7 @@ public final class StoreWriter implements AutoCloseable {
         }
     }
 
-    /** Starts the appends of the runs that need nothing else. Returns, by the index of each such run, whether its append has succeeded. */
+    /** Starts an append for each run that a single append can store. Returns, by the index of each such run, whether its append has succeeded. */
     private Map<Integer, CompletableFuture<Boolean>> startPlainAppends(List<ExportedEvents> runs) {
         var heads = new HashMap<String, CompletableFuture<Long>>();
         for (var run : runs)

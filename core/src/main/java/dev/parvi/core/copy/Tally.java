@@ -24,7 +24,7 @@ public final class Tally {
         progress.on(sum(more), -1);
     }
 
-    /** Adds to the totals without a report, for callers that know the completed share. */
+    /** Adds to the totals without calling {@link Progress#on}, for callers that report the progress themselves. */
     synchronized Totals sum(Totals more) {
         totals = totals.plus(more);
         return totals;

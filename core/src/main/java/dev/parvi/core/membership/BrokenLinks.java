@@ -14,15 +14,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the nodes to evict so that no broken link is left. Both ends of a link report its <i>trouble</i>, from 0 to {@link Observations#BROKEN},
- * and the higher value counts. Among the nodes with a broken link, a stuck node is evicted first, then the node with the most trouble on all its
- * links together, and then the youngest. A node that loses packets has some trouble on every link, so it is evicted even if only one link is broken
- * at the moment.
+ * Chooses the nodes to evict so that no broken link is left. The <i>trouble</i> of a link measures its recent failures, from 0 to
+ * {@link Observations#BROKEN}. Both ends report it, and the higher value counts.
+ *
+ * <p>Among the nodes with a broken link, a stuck node (see {@link WorkCheck}) is evicted first, then the node with the most trouble on all its links
+ * together, and then the youngest. A node that loses packets has some trouble on every link, so it is chosen rather than its peer, even if only one
+ * of its links is broken at the moment.
  *
  * <p>Nodes are identified by their indexes in the list of members.
  */
 final class BrokenLinks {
-    /** Trouble from this value on is more than a few slow answers. */
+    /** A link with at least this much trouble counts as bad when an eviction is explained. A few slow answers stay below this value. */
     private static final int SERIOUS = Observations.BROKEN / 2;
 
     /** The maximum number of peers that an eviction names as the other ends of bad links. */
@@ -80,8 +82,8 @@ final class BrokenLinks {
     }
 
     /**
-     * The node at the other end of a link can slow the store down by holding a lock in it. A slow store therefore does not count as a node's own
-     * fault.
+     * Returns whether the node is stuck through its own fault. A slow store does not count, because the node at the other end of a broken link can
+     * cause the slowness by holding a lock in the store.
      */
     private boolean hasOwnFault(int node) {
         return reportOf(node).getIsStuck() && reportOf(node).getObstacle() != Cause.SLOW_STORE;

@@ -5,7 +5,7 @@ import dev.parvi.protobuf.Suspect;
 /**
  * Code that can be quarantined.
  *
- * @param entity the id with the type
+ * @param entity the id of the entity, including its type
  * @param consumer the consumer or process whose code handles events of the entity; empty for the code of the entity itself
  */
 public record CodeSubject(String entity, String consumer) {

@@ -28,8 +28,8 @@ public final class EntityProgress {
     }
 
     /**
-     * Returns the revision up to which a load reads. It first waits for the takeover, so that the load sees all writes of a node that has lost
-     * the entity.
+     * Returns the revision up to which a load must replay the events. The previous owner of the entity may still be writing, so this method first
+     * waits for {@link Ownership#awaitTakeOver}. The load then sees all writes of that owner.
      *
      * @param recover reads the head, as {@link Logs#recover} does
      */
@@ -82,7 +82,7 @@ public final class EntityProgress {
     /** Acts on a stored revision. The methods are called in this order, and before any answer shows the revision. */
     public interface Listener {
         /**
-         * Runs the turn that this new event of a process begins, if any.
+         * Called for each new event of a process. If the event lets the process continue, runs the function of the process again.
          *
          * @param isAhead whether the state includes later events, which may never be stored
          */

@@ -2,7 +2,7 @@ package dev.parvi.core.membership;
 
 import dev.parvi.protobuf.Eviction;
 
-/** The words for an eviction in the log and the status. */
+/** The texts that describe an eviction in the log and in the status of a node. */
 public final class EvictionText {
     private EvictionText() {}
 

@@ -120,9 +120,7 @@ public final class FailureDetector {
         if (!report.getIsCalm()) alertUntil = now + REPORT_MILLIS;
     }
 
-    /**
-     * A report of release 7 says only that its node lacks the store, and has no flag for being stuck. Such a node is stuck, so this sets the flag.
-     */
+    /** Marks a report as stuck. A node that cannot reach the store is stuck, but nodes of release 7 set only {@code lacks_store} in their reports. */
     private static DelayReport asStuck(DelayReport report) {
         return report.toBuilder()
                 .setPeers(report.getPeers().toBuilder().setIsStuck(true))
@@ -135,7 +133,7 @@ public final class FailureDetector {
         return store.isPrompt() && stuckPeers(now).isEmpty() ? Comparison.UNNEEDED : Comparison.NEEDED;
     }
 
-    /** Returns the other nodes that report that they are stuck, each with its obstacle. */
+    /** Returns the other nodes that report that they are stuck, each with the reported cause. */
     public synchronized Map<Long, Cause> stuckPeers(long now) {
         var stuck = new HashMap<Long, Cause>();
         for (var peer : peers.values())
@@ -160,11 +158,11 @@ public final class FailureDetector {
         store.onSilence(storeSilence, running);
         work.onChecked(checked, running);
         // A removed node restarts, and a start takes much processor time. If processor time is already short, a removal
-        // makes things worse. So delays are excused while this node or most nodes are starved.
+        // therefore makes things worse. So delays are excused while this node or most nodes lack processor time.
         areProcessorsShort = starvation.isStarved()
                 || 2 * nodesWith(peer -> peer.report.getIsStarved()).size() > peers.size() + 1;
-        // If all peers are slow, the cluster is busy, and would be busier with one node less. So slowness counts only
-        // if some peer is prompt, or there is just one peer.
+        // If all peers are slow, the whole cluster is overloaded, and an eviction would only add to the load. So a slow
+        // peer is blamed only if another peer answers in time, or if it is the only peer.
         var blamesSlow = peers.size() == 1
                 || !nodesWith(peer -> !peer.link.isLate(running)).isEmpty();
         for (var peer : peers.values()) {
@@ -187,8 +185,9 @@ public final class FailureDetector {
     }
 
     /**
-     * Evictions need the store. If it is silent, the whole network may be down, so link failures do not count. After a long silence, earlier failures
-     * are forgotten too.
+     * Counts this round as failing or working for the link to one peer. If the store does not answer either, the whole network may be down, and no
+     * eviction could be stored anyway. The round then does not count. If the store has been silent for long, the earlier failures of the link are
+     * forgotten too.
      */
     private void judgeLink(Peer peer, boolean blamesSlow, long millis, long running) {
         var link = peer.link;
@@ -205,8 +204,9 @@ public final class FailureDetector {
     private boolean isExcused(Peer peer, long running) {
         var isStarting =
                 peer.link.age(running) < START_MILLIS && !(started.contains(peer.id) && started.contains(self));
-        // A frozen node can itself make the others busy, so starvation must not excuse it. Unlike a frozen node, a
-        // starved node still answers now and then. So only a silence shorter than the tolerance is excused.
+        // A lack of processor time must not excuse a frozen peer, because that peer may be the reason why the others
+        // are busy. A peer that only lacks processor time still answers now and then, and a frozen peer does not. So
+        // only a silence shorter than the tolerance is excused.
         var mayBeStarved = areProcessorsShort && peer.link.silence(running) < settings.tolerance();
         return (isStarting || mayBeStarved) && !peer.link.hasPortFailed();
     }
@@ -286,8 +286,8 @@ public final class FailureDetector {
     }
 
     /**
-     * Returns the nodes that have been silent for the whole tolerance, if at least half of the members miss them. Unlike an eviction, this finding
-     * does not need the store.
+     * Returns the nodes that have not answered for {@link FailureTimes#tolerance}, and that all reporting peers miss too. The result is empty unless
+     * this node and the reporting peers are at least half of the members. Unlike an eviction, this finding does not need the store.
      */
     public synchronized List<Long> frozen(long now) {
         var witnesses = witnesses(now);

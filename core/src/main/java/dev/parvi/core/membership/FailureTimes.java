@@ -16,14 +16,14 @@ public record FailureTimes(long acceptablePause, long stableAfter, long unstable
     }
 
     /**
-     * Returns how long the store may be silent before a node counts as lacking it, and how long a node's work may take before the node counts as
-     * stuck.
+     * Returns the limit for two delays. If the store is silent for longer, the node counts as cut off from the store. If the node's {@link WorkCheck}
+     * takes longer, the node counts as stuck.
      */
     public long storePause() {
         return Math.max(acceptablePause, STORE_PAUSE_MIN);
     }
 
-    /** Returns how long a node may be stuck while others can work. */
+    /** Returns how long a node may be stuck, while other nodes can work, before it is evicted. */
     long stuckTolerance() {
         return Math.max(stableAfter, STUCK_MIN);
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * The members that must be evicted according to a set of reports. At least one member always remains.
  *
- * @param isFinal whether the members without a report cannot change the result, so that no roll call is needed
+ * @param isFinal whether the result holds even without the missing reports. If not, a {@link RollCall} must first ask for these reports
  */
 record Judgement(List<Eviction> evictions, boolean isFinal) {
     static final Judgement NONE = new Judgement(List.of(), true);

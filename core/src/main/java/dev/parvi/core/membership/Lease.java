@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The promises that a node has received and given, and the time until which the node cannot be removed. The receiver of a promise counts its duration
- * from the moment when it asked. The giver counts from the later moment when it agreed, and keeps the promise a tenth longer. The clocks of the two
- * nodes may therefore differ by any offset, and by a tenth in speed. Only {@link #isValid} is thread-safe.
+ * The time until which no other node can remove this node from the roster. The lease rests on <i>promises</i>: each other node promises not to remove
+ * this node for a short time. This class records the promises that this node has received and given.
+ *
+ * <p>The receiver of a promise counts its duration from the moment when it asked. The giver counts from the later moment when it agreed, and keeps
+ * the promise a tenth longer. The clocks of the two nodes may therefore differ by any offset, and by a tenth in speed. Only {@link #isValid} is
+ * thread-safe.
  */
 final class Lease {
     /** How long a challenge must remain unanswered before the challenger may replace the members. */
@@ -71,8 +74,8 @@ final class Lease {
     }
 
     /**
-     * Call it when a node first appears in the roster here. That node may hold a lease from a roster that did not list this node yet, and thus
-     * without this node's promise. So this node does not remove it until such a lease has ended.
+     * Call it when a node first appears in the roster here. That node may have got its lease before it knew of this node, and so without a promise
+     * from this node. This node therefore must not remove it until such a lease has ended.
      */
     void onListed(long node, Moment now) {
         given.merge(node, now.uptime() + CHALLENGE_MILLIS, Math::max);

@@ -18,7 +18,7 @@ public interface MembershipHost {
 
     Logs logs();
 
-    /** Returns what the cluster has decided so far. Thread-safe. */
+    /** Returns the Pekko cluster as this node currently sees it. Thread-safe. */
     View view();
 
     /**
@@ -27,7 +27,7 @@ public interface MembershipHost {
      */
     void askForPromise(long node, Moment time);
 
-    /** Returns whether it is proven that this process has ended. */
+    /** Returns whether it is proven that the process of the given member has ended. */
     boolean hasEnded(StoreMember member);
 
     /** Returns what the failure detector knows now. */
@@ -38,7 +38,7 @@ public interface MembershipHost {
     /** Called once for each other node that must go. The host removes it from the cluster, and thus from the {@link View}. */
     default void onEvicted(Eviction eviction) {}
 
-    /** Returns the code that fills the heap of this process now, or has not returned for long. */
+    /** Returns the code that is running in this process and is filling the heap, or has been running for too long. */
     default Map<CodeSubject, Suspect.Cause> dangerousCode() {
         return Map.of();
     }

@@ -9,7 +9,7 @@ import java.util.Map;
  * What one node knows about the health of its cluster.
  *
  * @param members the nodes that should answer, including this one, oldest first
- * @param reports by observer: the report of this node, and those that it has just received
+ * @param reports the report of this node and the recent reports of other nodes, by the id of the reporting node
  */
 public record Observations(List<StoreMember> members, Map<Long, PeerReport> reports) {
     public static final Observations NONE = new Observations(List.of(), Map.of());

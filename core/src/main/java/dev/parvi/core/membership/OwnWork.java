@@ -6,8 +6,9 @@ import dev.parvi.protobuf.Eviction.Cause;
 /** Whether the work of this node completes, and how it compares with the work of another node. Times are milliseconds of the node's running time. */
 final class OwnWork {
     /**
-     * The longest time for recovery. Drivers back off during an outage, so after a shared outage some nodes recover later than this node. If this
-     * node was stuck for ten seconds, it therefore blames no stuck node for another ten seconds.
+     * The longest time for which {@link #isRecovering} stays true. Database drivers back off during an outage, so other nodes may recover from a
+     * shared outage later than this node. This node therefore waits as long as it was stuck itself before it blames another node, but at most for
+     * this time.
      */
     private static final long RECOVERY_MILLIS = 30_000;
 
@@ -60,7 +61,7 @@ final class OwnWork {
      */
     boolean outdoes(DelayReport stuck, boolean isNew) {
         if (!store.isPrompt() || !state.hasWritten()) return false;
-        // A report of release 7 has no lag, so a lag of 0 is not compared.
+        // Nodes of release 7 do not report their lag, so a lag of 0 means that it is unknown, and is not compared.
         if (stuck.getLagMillis() > 0 && stuck.getLagMillis() < SLOWER_BY * state.lagMillis()) return false;
         return switch (stuck.getPeers().getObstacle()) {
             case BLOCKED_LOG -> !state.isLogStalled();

@@ -4,7 +4,10 @@ import dev.parvi.protobuf.Suspect;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a node still owns its entities. Thread-safe. The futures fail with {@link dev.parvi.entity.NotServing}, and their stages must be quick. */
+/**
+ * Whether a node still owns its entities. Thread-safe. If a future fails, the cause is {@link dev.parvi.entity.NotServing}. Callbacks on the futures
+ * must return quickly.
+ */
 public interface Ownership {
     /** For a process that shares its entities with no other. */
     Ownership ALWAYS = () -> true;
@@ -18,8 +21,8 @@ public interface Ownership {
     }
 
     /**
-     * Like {@link #confirm}, but does not count as a use of the lease. Readiness checks call it, so that they do not make an idle node renew its
-     * lease.
+     * Like {@link #confirm}, but does not count as a use of the lease. A node renews its lease only while the lease is used, because renewals cost
+     * messages. Readiness checks call this method, so that they do not cause renewals on an idle node.
      */
     default CompletableFuture<Void> confirmOnce() {
         return confirm();
@@ -44,7 +47,8 @@ public interface Ownership {
     }
 
     /**
-     * Completes when an entity may use the head that it has just read. If the store has lost events, this node has begun a new generation by then.
+     * Completes when an entity may use the head that it has just read. A failover or a restore of the database may have lost events. In that case,
+     * this node first begins a new generation, which keeps new events apart from the lost events.
      */
     default CompletableFuture<Void> afterLoad() {
         return CompletableFuture.completedFuture(null);

@@ -3,7 +3,7 @@ package dev.parvi.core.membership;
 import dev.parvi.protobuf.Suspect;
 import java.time.Duration;
 
-/** The lengths of quarantines: 4, 16, 64, 256 and then always 1,024 times the unit. */
+/** The lengths of successive quarantines of the same code: 4, 16, 64, 256 and then always 1,024 times the unit. */
 public record Pauses(Duration unit) {
     public static final Pauses DEFAULT = new Pauses(Duration.ofSeconds(30));
 

@@ -3,8 +3,8 @@ package dev.parvi.core.membership;
 /** What a node has observed of one other node: the answers to its probes, and its port. Times are milliseconds of the observer's running time. */
 final class PeerLink {
     /**
-     * The trouble of a link that has recently lost a handshake or delayed an answer. The value is too low to break a link. It only helps to choose
-     * which end of a broken link is evicted.
+     * The value of {@link #trouble} for a link on which a connection attempt has recently got no response, or an answer was late. The value is too
+     * low to break a link. It only helps to choose which end of a broken link is evicted.
      */
     static final int UNSTEADY = 10;
 
@@ -13,12 +13,15 @@ final class PeerLink {
     /** If a probe has waited for this time, the link is suspect, and all nodes begin to probe all others. */
     private static final long OVERDUE_MILLIS = 450;
 
-    /** Each connection makes the peer set up a stream. So the peer's port is tried only after a probe has waited for this time. */
+    /**
+     * How long a probe must be unanswered before this node tries to connect to the peer's port. Each connection costs the peer the setup of a stream,
+     * so the port is not tried in every round.
+     */
     private static final long PORT_DUE_MILLIS = 100;
 
     /**
-     * The base of the pause after the port has accepted a connection. A paused process leaves connections in its queue, which would fill up. So the
-     * pause doubles with each accepted connection.
+     * The base of the delay before the next connection attempt, after the port has accepted a connection. A paused process does not take connections
+     * from its accept queue, so frequent attempts would fill that queue. The delay therefore doubles with each accepted connection.
      */
     private static final long ACCEPTED_MILLIS = 200;
 
@@ -30,7 +33,10 @@ final class PeerLink {
     /** How much longer than the acceptable pause a machine may be silent before it counts as unreachable. */
     private static final long SILENCE_MILLIS = 1_000;
 
-    /** A process whose port refuses is alive if it has sent a report within this time, which is a little more than a round. */
+    /**
+     * If the peer has sent a report within this time, it counts as alive even if its port refuses connections. The time is a little longer than the
+     * interval between reports.
+     */
     private static final long ALIVE_MILLIS = 400;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -168,8 +174,8 @@ final class PeerLink {
     }
 
     /**
-     * Returns whether the silence of the port suggests a lost machine. If a port has accepted twice while no probe was answered, its process is
-     * paused. Such a port also falls silent when its queue is full, so the result is false for it.
+     * Returns whether the silence of the port suggests a lost machine. The port of a paused process also falls silent, once its accept queue is full.
+     * But such a port first accepts connections while no probe is answered. So after two accepted connections, the result is false.
      */
     private boolean isPortSilent() {
         return accepted < 2 && silences >= SILENCES;

@@ -5,10 +5,14 @@ import dev.parvi.protobuf.Eviction.Cause;
 import java.util.Set;
 
 /**
- * Decides when a new node may join. The node must reach all members. A node that was evicted for its links, delays or work may return with the same
- * fault. It cannot be recognized, because a restarted pod gets a new address. So until such a node is replaced, every new node is on probation: for 5
- * to 30 seconds, it must reach all members and complete its {@link WorkCheck} without a failure. A round of these checks fails if it takes longer
- * than {@link FailureTimes#storePause}. No node therefore passes its probation while the store is that slow.
+ * Decides when a new node may join. Every new node must reach all members first.
+ *
+ * <p>An evicted node may restart with the same fault, such as a bad network. It cannot be recognized, because a restarted pod gets a new address. So
+ * while a recently evicted node is not replaced, every new node is on <i>probation</i>: for 5 to 30 seconds, it must reach all members and complete
+ * its {@link WorkCheck} without a failure. Evictions of processes that had simply ended do not count.
+ *
+ * <p>A round of these checks fails if it takes longer than {@link FailureTimes#storePause}. No node therefore passes its probation while the store is
+ * that slow.
  */
 public final class Probation {
     private static final long FIRST_MILLIS = 5_000;

@@ -14,27 +14,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Decides what this node appends to the roster in order to evict other nodes. The package description explains the protocol. */
+/**
+ * Decides what this node appends to the roster in order to evict other nodes. If missing reports could change which nodes are evicted, the node first
+ * opens a <i>roll call</i>: it writes its reports into the roster, and other nodes can answer by adding theirs. The package description explains the
+ * protocol.
+ */
 final class RollCall {
     /** How long a roll call stays open after its last answer. */
     private static final long ANSWER_MILLIS = 3_000;
 
     /**
-     * A roll call that threatens a node is normally closed by a node that appends the eviction. If that has not happened after this time, any node
-     * closes the roll call without an eviction.
+     * If the reports in a roll call accuse a node, another node normally appends the eviction, which closes the roll call. If that has not happened
+     * after this time, any node closes the roll call without an eviction.
      */
     private static final long ABANDONED_MILLIS = 3 * ANSWER_MILLIS;
 
     /**
-     * The time of an open roll call is counted by reads of the roster, and each read adds at most this much. A slow store thus gives the others more
-     * time to answer.
+     * Each read of the roster adds the time since the previous read to the age of an open roll call, but at most this much. If the store is slow, the
+     * roll call thus ages more slowly, and the other nodes get more time to answer.
      */
     private static final long READ_MILLIS_MAX = 500;
 
     private final long self;
     private final Precedence precedence = new Precedence();
 
-    /** The evictions that were proven without the store, until the roster shows them. */
+    /** The evictions of nodes that are proven to be gone. They take effect at once, and are kept here until the roster has recorded them. */
     private final Map<Long, Eviction> unrecorded = new LinkedHashMap<>();
 
     private final Set<Long> announced = new HashSet<>();
@@ -97,9 +101,9 @@ final class RollCall {
     Optional<Roster> next(Roster roster, Moment now) {
         var wanted = wanted(roster, now);
         if (wanted.isEmpty()) precedence.reset();
-        // The rank is usually the number of older nodes that report that they can work. Isolated nodes receive no
-        // reports, so all of them would have rank 0 and open a roll call at once. For opening one, all older nodes
-        // count.
+        // Nodes with a low rank try first. The rank is usually the number of older nodes that report that they can
+        // work. Isolated nodes receive no reports, so all of them would have rank 0 and open a roll call at once. For
+        // opening a roll call, the rank is therefore the number of all older nodes.
         return wanted.filter(next -> precedence.isTurnOf(
                 rank(roster.rollCall().isEmpty() && !next.rollCall().isEmpty() ? node -> true : this::canAppend),
                 now.uptime()));

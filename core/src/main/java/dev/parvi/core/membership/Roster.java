@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The processes that may write to a store, as of one event of their log.
+ * The processes that may write to a store. Each change of this list is an event in the log {@link #LOG}, and an instance holds one such event.
  *
- * @param revision 0 if no release with a roster has used the store
+ * @param revision the revision of that event; 0 if the store has no roster yet
  */
 public record Roster(long revision, MemberList list) {
     public static final String LOG = DataKind.ROSTER.prefix();
@@ -99,7 +99,10 @@ public record Roster(long revision, MemberList list) {
         return next(emptied().setSuccessor(successor)).store(logs, nowMillis);
     }
 
-    /** Returns the next roster, in which a challenge is answered and these nodes are removed, whether they were members or not. */
+    /**
+     * Returns the next roster, which lists these nodes as removed, whether they were members or not. It also clears the flag of a challenge, so
+     * storing it answers the challenge.
+     */
     Roster without(Collection<Long> ids) {
         var removed = new ArrayList<>(list.getRemovedList());
         removed.addAll(ids);
@@ -152,7 +155,10 @@ public record Roster(long revision, MemberList list) {
         return next(list.toBuilder().clearRollCall().addAllRollCall(new TreeMap<>(reports).values()));
     }
 
-    /** Closes the roll call. The evicted nodes remain members until their leases have ended. */
+    /**
+     * Returns the next roster, which records these evictions and closes the roll call. The evicted nodes stay in the list of members, because they
+     * may be removed only after their leases have ended.
+     */
     Roster evicting(List<Eviction> evictions, long nowMillis) {
         var earlier = list.getEvictionsList();
         var closed = list.toBuilder()

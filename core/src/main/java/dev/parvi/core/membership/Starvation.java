@@ -1,8 +1,9 @@
 package dev.parvi.core.membership;
 
 /**
- * Detects that this node is short of processor time, from how late its rounds are. A message passes through many threads, and each thread waits for a
- * processor as long as a round does. Answers are therefore delayed much more than rounds, although all links and nodes work.
+ * Detects that this node is short of processor time, from how late the rounds of the {@link FailureDetector} run. A round waits for a processor once,
+ * but a message passes through many threads and waits once in each. Even a small delay of the rounds therefore means that answers are very late,
+ * although all links and nodes work.
  */
 final class Starvation {
     /**

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 
 /** How the store answers this node. Times are milliseconds of the node's running time. */
 final class StoreLink {
-    /** The roster is read twice a second, so a silence longer than this means that a read is slow. */
+    /** The roster is read every 400 ms, so a silence longer than this means that a read is slow. */
     private static final long PROMPT_MILLIS = 1_200;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -17,7 +17,7 @@ final class StoreLink {
         this.settings = settings;
     }
 
-    /** @param millis the time since the store has answered; empty if this node does not ask it */
+    /** @param millis the time since the last answer of the store; empty if this node is not a member, and so does not read the store regularly */
     void onSilence(OptionalLong millis, long now) {
         silence = millis;
         if (silence.orElse(0) > PROMPT_MILLIS) slowAt = now;

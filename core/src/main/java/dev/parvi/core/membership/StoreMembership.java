@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreMembership implements Ownership {
     /**
-     * How often {@link #advance} must be called. A node needs longer than this to join, so no node can join and disappear unnoticed between two
-     * calls.
+     * How often {@link #advance} must be called. Each call looks at the nodes of the cluster, and must not miss a node that joins and disappears
+     * again. Joining takes longer than this interval, so no node is missed.
      */
     public static final long TICK_MILLIS = 100;
 
@@ -35,8 +35,8 @@ public final class StoreMembership implements Ownership {
     private static final int AWAY_ROUNDS = 3;
 
     /**
-     * How long a challenge stays open if the challenger or the roster belongs to an import, or during {@link #findLiving}. An import keeps the store
-     * busy, so answers may be slow, and findLiving must not miss slow members. No client waits in either case.
+     * How long a challenger waits for an answer in two special cases. If the challenger or the listed member is an import, the store is busy and
+     * answers may be slow. And {@link #findLiving} must not miss slow members. The long wait does no harm, because no client waits in either case.
      */
     private static final long LONG_CHALLENGE_MILLIS = 10_000;
 
@@ -62,15 +62,15 @@ public final class StoreMembership implements Ownership {
     private volatile Roster roster = Roster.NONE;
 
     /**
-     * The last view, if the roster had already removed all nodes that this view has lost; otherwise null. While the host still has this view,
-     * entities may be loaded at once.
+     * Entities may be loaded only after the roster has removed all nodes that the cluster has lost. This field holds the last view of the cluster if
+     * that view met the condition, and otherwise null. While the host still has the same view, a load need not wait.
      */
     private volatile @Nullable View settled;
 
     private @Nullable CompletableFuture<Roster> founding;
     private @Nullable Challenge challenge;
 
-    /** Whether {@link #founding} only asks for living members, and does not take their place. */
+    /** Whether {@link #founding} belongs to a call of {@link #findLiving}, which never replaces the members. */
     private boolean isSearch;
 
     /** False until the roster is read, and again after an append that did not succeed. */
@@ -164,8 +164,8 @@ public final class StoreMembership implements Ownership {
     }
 
     /**
-     * Makes this process the only member, unless a member is alive. Returns the resulting roster, which lists either this process or the living
-     * members.
+     * Makes this process the only member, unless one of the listed members is still alive. Returns the resulting roster, which lists either this
+     * process or the living members.
      */
     public CompletableFuture<Roster> found() {
         var result = new CompletableFuture<Roster>();
@@ -237,7 +237,7 @@ public final class StoreMembership implements Ownership {
         advance();
     }
 
-    /** Does everything that is possible now. */
+    /** Runs the steps that are due: reads or changes the roster, renews the lease, and completes the futures of waiting callers. */
     public void advance() {
         var now = host.now();
         var observes = state != State.ENDED && now.uptime() >= observeAt;
@@ -320,9 +320,9 @@ public final class StoreMembership implements Ownership {
         else if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
             append(roster.with(self), now);
         else if (roster.list().getMembersList().stream().allMatch(host::hasEnded)) onAbandoned(now);
-        // Members that cannot reach the store cannot answer a challenge, but may keep their leases. That is safe only
-        // if a small group cannot replace them. So a challenge needs the founding quorum, or a call of found or
-        // findLiving.
+        // Members that cannot reach the store cannot answer a challenge, but they may keep their leases. A small group
+        // of other nodes must therefore not be able to replace them. So this node challenges the roster only if its
+        // cluster has the founding quorum, or if found() or findLiving() was called.
         else if (founding != null || view.others().size() + 1 >= quorums.founding()) challenge(now);
     }
 

@@ -3,18 +3,18 @@ package dev.parvi.core.membership;
 import dev.parvi.protobuf.Suspect;
 import java.time.Duration;
 
-/** The words for a {@link Suspect}. The sentences have no full stop. */
+/** The texts that describe a {@link Suspect}: code that fills the heap or does not return. The sentences have no full stop. */
 public final class SuspectText {
     private SuspectText() {}
 
-    /** For operators. */
+    /** Returns the text for operators while the code is still running. */
     public static String running(Suspect suspect) {
         return "The code of " + CodeSubject.of(suspect)
                 + (fillsHeap(suspect.getCause()) ? " fills the heap of " : " does not return on ")
                 + suspect.getAddress();
     }
 
-    /** For operators. */
+    /** Returns the text for operators when the code is quarantined. */
     public static String quarantined(Suspect suspect, Duration pause) {
         return "The code of " + CodeSubject.of(suspect) + " is quarantined for "
                 + (pause.toMinutes() < 2 ? pause.toSeconds() + " seconds" : pause.toMinutes() + " minutes")
@@ -24,7 +24,7 @@ public final class SuspectText {
                 + suspect.getAddress();
     }
 
-    /** For clients. Unlike the texts for operators, it contains no address of a node. */
+    /** Returns the text for clients whose requests are refused. Unlike the texts for operators, it contains no address of a node. */
     static String refusal(CodeSubject subject, Suspect.Cause cause) {
         return "the code of " + subject + " is quarantined, because it "
                 + (fillsHeap(cause) ? "has filled the heap of a node" : "has not returned") + "; see parvi quarantine";

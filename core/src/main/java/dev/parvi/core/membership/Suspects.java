@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Suspects {
     /**
-     * Each change of the roster stores all entries again, so their number is limited. Code that hangs ends no node, and is thus less dangerous than
-     * code that fills the heap. Hanging code therefore gets at most half of the entries.
+     * The maximum number of suspects in the roster. Each change of the roster stores all entries again, so the list must stay short. Code that hangs
+     * does not crash its node, and is thus less dangerous than code that fills the heap. Hanging code therefore gets at most half of the entries.
      */
     private static final int ENTRIES_MAX = 256;
     /** Each quarantine of a subject is longer than the last. After the subject has been free for this time, its earlier quarantines are forgotten. */
@@ -34,7 +34,10 @@ final class Suspects {
     private final Precedence precedence = new Precedence();
     /** The quarantines that this node has begun, until the roster shows them. */
     private final Map<CodeSubject, Cause> unrecorded = new ConcurrentHashMap<>();
-    /** The uptime at which this node has first read each quarantine. Its length is counted from then, because the stored time of day may be wrong. */
+    /**
+     * The uptime at which this node has first read each quarantine. The length of a quarantine is counted from that read, because the stored time
+     * comes from another node's clock and may be wrong.
+     */
     private final Map<Suspect, Long> readAt = new HashMap<>();
 
     private final List<Pardon> pardons = new ArrayList<>();
@@ -67,8 +70,8 @@ final class Suspects {
     }
 
     /**
-     * Updates the code that this node refuses to run. That includes code that is filling the heap of another node: if that node ends, its work can
-     * arrive here before the roster shows the loss.
+     * Updates the code that this node refuses to run. Besides quarantined code, that includes code that is filling the heap of another node. If that
+     * node crashes, its work can arrive here before the roster shows the quarantine.
      */
     void onRoster(Roster roster, Moment now) {
         var refused = new HashMap<CodeSubject, String>();
@@ -99,8 +102,8 @@ final class Suspects {
      * @param rank the number of nodes that should try to record the end of a quarantine before this node does
      */
     Optional<Roster> next(Roster roster, long rank, Moment now) {
-        // Another thread can convict code just as that code ends, which moves it from the running to the convicted
-        // code. The running code is read first, so that such code is in at least one of the two maps.
+        // When dangerous code ends, another thread may quarantine it. The code then moves from dangerousCode() to the
+        // map unrecorded. The two maps are read in that same order, so that the code is found in at least one of them.
         var running = host.dangerousCode();
         var convicted = Map.copyOf(unrecorded);
         var stored = roster.list().getSuspectsList();
@@ -151,8 +154,8 @@ final class Suspects {
                         each.getStage() == Stage.FREE && now.millis() - each.getTimeMillis() > REMEMBERED.toMillis());
         var earlier = entries.getOrDefault(subject, Suspect.getDefaultInstance());
         var max = cause == Cause.FILLS_HEAP ? ENTRIES_MAX : ENTRIES_MAX / 2;
-        // If the list is full, running code gets no entry. A quarantine still gets one, because it can end only through
-        // its entry.
+        // If the list is full, code that is only suspected gets no entry. Quarantined code still gets an entry, because
+        // a quarantine without an entry could never end.
         if (!entries.containsKey(subject) && entries.size() >= max && !dropOneFree(entries) && stage == Stage.RUNNING)
             return;
         entries.put(

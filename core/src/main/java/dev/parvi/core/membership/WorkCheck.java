@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class WorkCheck {
     private static final int ROUNDS_BETWEEN = 4;
     /**
-     * The number of logs that the check writes to. All nodes share them, so that a lost node leaves no log behind. Each write goes to the next log,
-     * so that the result does not depend on one range of a Cassandra ring.
+     * The number of event logs that the check writes to. All nodes share these logs, because a log for each node would remain in the store after its
+     * node is lost. Each write goes to the next log, so that the result does not depend on one range of a Cassandra ring.
      */
     private static final int LOGS = 64;
 
@@ -36,7 +36,7 @@ public final class WorkCheck {
     private @Nullable Trial trial;
     private Totals totals = new Totals(0, 0, 0, 0);
     private volatile long rounds;
-    /** The round in which the first trial since the last success has begun. */
+    /** The round in which the latest trial began. If trials keep failing, the round in which the first failed trial began. */
     private long unprovenSince;
 
     private long lastRounds;
@@ -52,7 +52,7 @@ public final class WorkCheck {
         /** Returns the threads that serve requests and route commands. */
         Executor threads();
 
-        /** Returns false while requests are refused because their audit lines have no room. */
+        /** Returns false while requests are refused because the audit log is full. */
         boolean hasRoomInLog();
 
         boolean isLogStalled();
@@ -61,7 +61,7 @@ public final class WorkCheck {
     }
 
     /**
-     * The appends and loads of a node: those that have ended since its start, and those that are under way.
+     * Counts the appends and loads of a node: how many have completed or failed since the node started, and how many are pending.
      *
      * @param queries the answered queries. They keep a node busy, but do not show that the store works
      */
@@ -99,7 +99,7 @@ public final class WorkCheck {
 
     /**
      * Compares the totals with the previous count. If an append or load has failed or seems to hang, the next trial uses the store. Requests seem to
-     * hang if many were pending at both counts, and fewer than that have completed in between.
+     * hang if fewer have completed between the two counts than were pending at each count.
      */
     private void count() {
         var before = totals;
@@ -147,8 +147,8 @@ public final class WorkCheck {
         private void requireRoomInLog() {
             threadAt = rounds;
             obstacle = Cause.BLOCKED_LOG;
-            // A log that is full but still moves only slows requests down. So the check fails only if the log is
-            // stalled too.
+            // If the audit log is full but is still being written out, requests are only slowed down. So the check
+            // fails only if the output is stalled too.
             if (!node.hasRoomInLog() && node.isLogStalled())
                 throw new IllegalStateException("the audit log has no room");
             obstacle = Cause.SLOW_STORE;

@@ -28,7 +28,10 @@ final class ClosedEpochs {
 
     private static final int PAGES_MAX = 1_024;
 
-    /** The first read of an epoch returns up to this many announcements of each slice. Under light load there are no more, so one read is enough. */
+    /**
+     * The first read of an epoch covers all slices of the feed, and returns up to this many announcements of each slice. Under light load a slice has
+     * fewer, so this one read is enough for the whole epoch.
+     */
     private static final int FIRST_MARKS = 10;
 
     /** A restored keyspace uses the numbers of its epochs again, for other announcements. A shared result therefore expires after this time. */
@@ -40,7 +43,10 @@ final class ClosedEpochs {
     private final Map<Start, Read<List<Mark>>> pages = BoundedMaps.lastAdded(PAGES_MAX);
     private final Map<Long, Read<Map<Integer, List<Mark>>>> slices = BoundedMaps.lastAdded(PAGES_MAX);
 
-    /** The shared result of {@link #epochAfterReads}. It is reset to null whenever a read of announcements ends, because it is then too old. */
+    /**
+     * The shared result of {@link #epochAfterReads}. That result must be newer than all finished reads of announcements, so it is reset to null
+     * whenever such a read ends.
+     */
     private @Nullable CompletableFuture<Epochs.Seen> afterReads;
 
     private record Start(long epoch, int slice, String entity) {}
@@ -66,8 +72,8 @@ final class ClosedEpochs {
     }
 
     /**
-     * Returns epoch numbers that were read after all finished reads of announcements. The first kept epoch among these numbers shows whether the
-     * announcements may have been deleted before they were read.
+     * Returns the epoch numbers from a read that began after all finished reads of announcements. Old announcements are deleted, so a read may have
+     * missed some. The caller rules that out by checking that its epoch is not before {@link Epochs.Seen#first}.
      */
     synchronized CompletableFuture<Epochs.Seen> epochAfterReads() {
         if (afterReads == null || afterReads.isCompletedExceptionally()) afterReads = epochs.read();

@@ -98,8 +98,8 @@ public final class EntityFeedReader {
     }
 
     /**
-     * Called when the rows contain no further event that is certain to be kept. Reads the state of the partition to determine how to
-     * continue.
+     * Called when the rows do not show how to continue: they have run out, or a takeover may discard the next event. Reads the state of the partition
+     * to determine how to continue.
      */
     private CompletableFuture<Void> proceed(Reading reading) {
         return partitions.at(reading.part.entity, reading.bucket).thenCompose(partition -> {
@@ -151,7 +151,8 @@ public final class EntityFeedReader {
      *
      * @param bucket the first partition
      * @param from the first revision
-     * @param repeatedFrom events of epochs before {@code firstEpoch} are normally skipped, but are delivered from this revision on
+     * @param repeatedFrom the first revision that was announced again. Events from this revision on are delivered even if their epoch is before
+     *     {@code firstEpoch}; other events of such epochs are skipped
      * @param lastEpoch the last epoch to read; events that were announced later are delivered with their own epochs
      */
     record Part(String entity, long bucket, long from, long repeatedFrom, long firstEpoch, long lastEpoch) {
@@ -159,7 +160,7 @@ public final class EntityFeedReader {
             return new Part(entity, 0, 1, 1, 0, lastEpoch);
         }
 
-        /** Returns what these announcements of one entity cover. */
+        /** Returns the part of the history that these announcements cover. They must all belong to one entity. */
         static Part of(List<Mark> marks, long readerStart) {
             var first = Collections.min(marks, Comparator.comparingLong(Mark::revision));
             var repeated = marks.stream()
@@ -197,7 +198,10 @@ public final class EntityFeedReader {
             boolean isWhole,
             boolean hasLater) {}
 
-    /** Identifies a partition whose last append was read, and was a plain append of this term. */
+    /**
+     * Records that a read has included the last plain append of this partition and term. A takeover may still discard that append, so it must be
+     * checked before the events are returned.
+     */
     private record Added(long bucket, Term term) {}
 
     private final class Reading {
@@ -208,8 +212,8 @@ public final class EntityFeedReader {
         private final Set<Added> added = new HashSet<>();
 
         /**
-         * The partitions whose last append was read, by number. Faster readers may have passed the epoch of such an append before it landed, so
-         * {@link LateAppends} checks each of them before the chunk is returned.
+         * The partitions whose last append was read, by number. Faster readers of the feed may have passed the epoch of such an append before the
+         * append was stored, and so have missed it. {@link LateAppends} therefore checks each of these partitions before the events are returned.
          */
         private final Map<Long, PartitionState> tails = new HashMap<>();
 
@@ -237,13 +241,19 @@ public final class EntityFeedReader {
             return new FeedChunk(events, damaged, bucket, next, isOver, hasLater);
         }
 
-        /** Records that all appends before the last one are certain: an owner appends only after the previous append was acknowledged. */
+        /**
+         * Records that no takeover can discard the appends before the partition's last append. An owner appends only after its previous append was
+         * acknowledged, and acknowledged appends are always kept.
+         */
         void noteAnswered(PartitionState partition) {
             if (partition.cas().isPlain())
                 certain = Math.max(certain, partition.term().timestamp(partition.from() - 1));
         }
 
-        /** Returns whether the rows determine how to continue. Otherwise, the state of the partition must be read. */
+        /**
+         * Adds the events in these rows to the result. Returns false if the rows do not show whether more events follow, or whether the next event is
+         * kept. The caller must then read the state of the partition.
+         */
         boolean acceptAll(AsyncResultSet rows, int limit) {
             var count = 0;
             var before = bytes;
@@ -272,9 +282,9 @@ public final class EntityFeedReader {
         }
 
         /**
-         * Returns whether the row belongs to a last plain append that a quorum may not have completely. If that append has only one event, the row
-         * itself proves that it is complete. A replica may still have a discarded event with the same revision, so this proof needs a row with a
-         * timestamp of the current term.
+         * Returns whether the row belongs to the partition's last plain append, and a quorum may lack some events of that append. If the append has
+         * only one event, reading its row proves that the append is complete. But the row could also be a discarded event with the same revision, so
+         * the proof counts only if the row has a timestamp of the current term.
          */
         private boolean isUncertain(Row row, long head) {
             var plain = Cql.plain(row);

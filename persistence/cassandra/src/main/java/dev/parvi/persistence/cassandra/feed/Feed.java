@@ -24,9 +24,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the change feed. A reader without a cursor begins with a <i>walk</i>, which reads the histories of all entities in the order of their
- * tokens. It then reads the announcements of one closed epoch after the other. As long as an open epoch contains announcements, readers also
- * advance the current epoch, so that the open epoch closes.
+ * Reads the change feed. A reader without a cursor begins with a <i>walk</i>, which reads the histories of all entities in the order of their tokens.
+ * It then reads the announcements of one closed epoch after the other. An epoch closes only when enough later epochs have begun. So while an open
+ * epoch contains announcements, readers also advance the current epoch. The package description explains these terms.
  */
 public final class Feed {
     private static final int ENTITIES_MAX = 100;
@@ -54,7 +54,10 @@ public final class Feed {
     /** The last epoch in which an announcement was found. While that epoch is open, {@link #hasMarks} needs no search of the open epochs. */
     private final AtomicLong markedEpoch = new AtomicLong(-1);
 
-    /** A role that may only read cannot close epochs, so its walks deliver the events of open epochs too. */
+    /**
+     * Whether the Cassandra role may only read. Such a role cannot advance the epoch, so its walks cannot wait for open epochs to close, and deliver
+     * the events of these epochs at once.
+     */
     private volatile boolean isReadOnly;
 
     /** The epoch numbers with which {@link #changeMark} last searched all open epochs and found no announcement. */
@@ -81,12 +84,12 @@ public final class Feed {
     }
 
     /**
-     * Returns the number of the current epoch if no open epoch has announcements, and otherwise an empty string. Every append leaves an announcement
-     * in an open epoch, and that epoch closes only when the current epoch advances. A number that was returned before an append is therefore never
-     * returned after it.
+     * Returns a mark with which callers can detect appends: if two calls return the same mark and it is not empty, nothing was appended in between.
+     * The mark is the number of the current epoch, or an empty string while an open epoch has announcements. Every append leaves an announcement in
+     * an open epoch, so the mark stays empty until that epoch closes. By then, the current epoch has a higher number.
      *
-     * <p>Only a writer that was paused announces in an epoch before the current epoch. While the store is quiet, the earlier open epochs are
-     * therefore searched only once in {@link #FULL_SEARCH_EVERY}.
+     * <p>Writers announce in the current epoch, unless they were paused. So while the store is quiet, each call searches only the current epoch. The
+     * earlier open epochs are searched once in {@link #FULL_SEARCH_EVERY}, so the append of a paused writer can change the mark that much later.
      */
     public CompletableFuture<String> changeMark() {
         return epochs.read().thenCompose(seen -> {
@@ -127,8 +130,8 @@ public final class Feed {
     }
 
     /**
-     * Returns the first revision of the entity that is announced after the cursor, or 0. A slow append is stored under an epoch that the reader may
-     * have passed without finding it, and is then announced again. This method therefore reads the announcements, and not the epochs of the events.
+     * Returns the first revision of the entity that is announced after the cursor, or 0. The epoch that is stored with an event does not show that: a
+     * slow append may have an epoch before the cursor, and be announced again after the cursor. This method therefore reads the announcements.
      */
     public CompletableFuture<Long> next(String entity, String cursor) {
         return epochs.recent().thenCompose(seen -> {
@@ -168,8 +171,8 @@ public final class Feed {
             var at = cursor.isEmpty() ? FeedCursor.walk(seen.open()) : FeedCursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new PageDraft(slices, prefix, max, at, seen);
-            // The delay is taken before the page is read. Other readers may close epochs meanwhile, but this page does
-            // not get the events of those epochs.
+            // Other readers may close epochs while this page is read, which lowers the measured delay. This page does
+            // not get the events of those epochs, so the delay is measured before the page is read.
             page.delayMillis = delay.millisAt(seen);
             if (isAtEnd(at, seen)) return advanceEpoch(page).thenApply(moved -> page.toFeedPage(true));
             return fill(page, READS_MAX)
@@ -187,8 +190,8 @@ public final class Feed {
      * Returns the epoch numbers on which a page is based. Most readers use the node's cached numbers. If those are outdated, fewer epochs count as
      * closed, so events are only delayed. {@link #awaitStored} updates the cache, so later pages include all epochs for which it has waited.
      *
-     * <p>A cursor may already be inside an epoch that the cached read still shows as open. Its reader would then stop in the middle of that epoch,
-     * so the epoch is read anew. It is also read anew for an empty cursor.
+     * <p>A cursor may already be inside an epoch that the cached numbers still show as open. Its reader would then stop in the middle of that epoch.
+     * In that case, and for an empty cursor, the numbers are read from Cassandra.
      */
     private CompletableFuture<Epochs.Seen> epochFor(Slices slices, String cursor) {
         return epochs.recent()
@@ -240,7 +243,10 @@ public final class Feed {
         });
     }
 
-    /** Advances the epoch for a waiting walk, and then pauses. The move can fail when nodes contend for it. The next page then tries again. */
+    /**
+     * Called while a walk waits for open epochs to close. Advances the current epoch, and then pauses. Advancing can fail when nodes contend for it.
+     * The next page then tries again.
+     */
     private CompletableFuture<Void> moveForWalk(Epochs.Seen seen) {
         return epochs.move(seen)
                 .exceptionally(failure -> {
@@ -306,8 +312,8 @@ public final class Feed {
         var together = new ArrayList<Part>();
         while (!parts.isEmpty() && together.size() < Math.min(page.room(), page.parallelReads(parts.getFirst())))
             together.add(parts.remove());
-        // Only the workers of consumers share chunks. They are the only readers that ask for some slices of one type.
-        // Copies, streams and FeedEnd need reads of their own.
+        // Only the workers of consumers share their reads of events. Copies, streams and FeedEnd need reads of their
+        // own. A worker is recognized by its request: no other reader asks for one entity type in only some slices.
         var shares = !page.at.walks() && !page.prefix.isEmpty() && !page.slices.equals(Slices.ALL);
         var chunks = together.stream()
                 .map(part -> shares ? shared.read(part, page.room()) : entityReader.readChunk(part, page.room()))
@@ -320,8 +326,8 @@ public final class Feed {
     }
 
     /**
-     * Called when all closed epochs have been read. If an open epoch contains announcements, the current epoch must advance: now, or with a
-     * later request if it is too early.
+     * Called when all closed epochs have been read. If an open epoch contains announcements, this method advances the current epoch, so that the open
+     * epoch closes. An epoch has a minimum length, so the attempt may be too early. A later request then tries again.
      */
     private CompletableFuture<Void> advanceEpoch(PageDraft page) {
         var seen = page.seen;

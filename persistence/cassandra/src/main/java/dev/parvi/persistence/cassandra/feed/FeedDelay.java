@@ -50,7 +50,7 @@ final class FeedDelay {
         return last.found;
     }
 
-    /** Records that nothing was waiting when this read began. */
+    /** Records that the open epochs had no announcements when the read {@code seen} began. */
     synchronized void onNothingWaits(Seen seen) {
         open.clear();
         onClosed(seen, seen);
@@ -72,8 +72,8 @@ final class FeedDelay {
      * {@link Long#MAX_VALUE} if that is unknown.
      */
     synchronized long millisAt(Seen seen) {
-        // Another reader has already seen later epochs closed. This reader does not get their events yet, so the
-        // recorded time does not apply to it.
+        // The recorded time comes from another reader, which has already found later epochs closed. This reader does
+        // not get the events of these epochs yet, so its own delay is unknown.
         if (seen.open() < completeBelow) return Long.MAX_VALUE;
         if (!open.isEmpty() && open.getLast().current() == seen.current()) open.removeLast();
         open.add(seen);

@@ -20,17 +20,19 @@ import java.util.stream.LongStream;
 /**
  * Finds a cursor after all acknowledged events, such that the feed delivers none of these events after the cursor. Thread-safe.
  *
- * <p>Usually this class ends the current epoch, and waits until the watermarks of all owners have passed that epoch. No append of the epoch is
- * under way then. That is not enough if a watermark stays behind, or if a recent announcement can repeat earlier events. This class then waits
- * until the epoch is closed, which takes five seconds.
+ * <p>An <i>owner</i> is a store instance that appends events. Its {@link Watermark} names the epoch up to which the feed has its appends. Usually
+ * this class ends the current epoch, and waits until the watermarks of all owners have reached that epoch. No append of the epoch is under way then,
+ * so the cursor can follow the epoch. This shortcut fails if a watermark stays behind, or if a recent announcement can repeat earlier events. This
+ * class then waits until the epoch is closed, which takes five seconds.
  *
- * <p>Even that is not enough after a crash. No watermark covers the last appends of the failed owner, so their first reader announces them again,
- * perhaps months later and so after the cursor. This class therefore reads those appends now, and takes the cursor after the new announcements.
+ * <p>After a crash, waiting is not enough. No watermark covers the last appends of the failed owner, so the first reader of such an append announces
+ * it again. That may happen months later, and the feed would then deliver the append after the cursor. This class therefore reads those appends
+ * itself, and takes the cursor after the new announcements.
  */
 public final class FeedEnd {
     /**
-     * The interval of {@link #readBeforeExpiry}. That method begins to read announcements when half of the time for which they are kept has passed.
-     * The interval must therefore be shorter than the other half, even with the lowest {@code feed-epochs-kept}.
+     * The interval of {@link #readBeforeExpiry}. That method reads announcements once they have reached half of their lifetime, and must do so before
+     * they are deleted. The interval must therefore be shorter than half of the lifetime, even with the lowest {@code feed-epochs-kept}.
      */
     public static final Duration CHECKED_EVERY = Duration.ofSeconds(20);
 
@@ -97,8 +99,9 @@ public final class FeedEnd {
     }
 
     /**
-     * Returns whether the sampled recent announcements cover only the events of their own epochs. An announcement whose timestamp is the time of a
-     * clock covers earlier events too: it repeats a late append, or its owner has no watermark.
+     * Returns whether the sampled recent announcements cover only the events of their own epochs. An announcement covers earlier events too if it
+     * repeats a late append, or if its owner has no watermark. Such an announcement is recognized by its write timestamp, which is the time of a
+     * clock ({@link Mark}).
      */
     private CompletableFuture<Boolean> hasOnlyOwnMarks(long epoch) {
         var recent =
@@ -109,10 +112,11 @@ public final class FeedEnd {
     }
 
     /**
-     * Waits until the stored events are in closed epochs, and returns the epoch for the cursor. Meanwhile, another node may announce the appends of a
-     * failed owner again, and then retire that owner from the active owners. The cursor must follow these announcements too, so the active owners are
-     * read before the wait. If the owner is already retired then, its announcements are stored, and the wait covers them. Otherwise
-     * {@link #behindFailed} handles the owner.
+     * Waits until the stored events are in closed epochs, and returns the epoch for the cursor.
+     *
+     * <p>During the wait, another node may announce the appends of a failed owner again, and then remove that owner from the active owners. The
+     * cursor must follow these announcements too, so the active owners are read before the wait. If the failed owner is already removed by then, the
+     * new announcements are already stored, and the wait covers them. Otherwise, {@link #behindFailed} handles the owner.
      */
     private CompletableFuture<Long> awaitClosed() {
         return watermarks
@@ -159,8 +163,8 @@ public final class FeedEnd {
     }
 
     /**
-     * Reads the feed in these epochs, which announces late appends again. After a crash, many clients ask for the end at once, so they share one
-     * read.
+     * Reads the feed in these epochs only for its side effect: the read announces an append again if nothing proves that the feed has it. After a
+     * crash, many clients ask for the end at once, so they share one read.
      */
     private synchronized CompletableFuture<Void> read(Range range) {
         return reads.compute(

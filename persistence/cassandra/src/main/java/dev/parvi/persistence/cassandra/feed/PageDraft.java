@@ -22,7 +22,10 @@ final class PageDraft {
 
     private static final int PARALLEL_CHANGES = 32;
 
-    /** The most entities that a copy reads at once. A copy is a single reader of all 16 slices, so it may read as much as 16 workers together. */
+    /**
+     * The most entities that a copy of the store, such as a backup, reads at once. A copy is a single reader of all 16 slices of the feed, so it may
+     * read as much as 16 consumer workers with one slice each.
+     */
     private static final int PARALLEL_COPIED = Slices.COUNT * PARALLEL_CHANGES;
 
     final Slices slices;
@@ -34,7 +37,7 @@ final class PageDraft {
     final Map<String, Long> tokens = new HashMap<>();
 
     /**
-     * By entity type, statistics of the fraction of a page that one entity's chunk needs. Filled only if {@link #isOfCopy}.
+     * For each entity type, statistics of how much of a page the events of one entity have filled, as a fraction. Filled only if {@link #isOfCopy}.
      */
     private final Map<String, DoubleSummaryStatistics> shares = new HashMap<>();
 
@@ -96,8 +99,9 @@ final class PageDraft {
     /** Adds as much of the chunk as fits. */
     void add(Part part, FeedChunk chunk) {
         if (isOfCopy()) measure(part, chunk);
-        // The cursor moves to just before this entity's token, so that the next listing begins with this entity. A
-        // listing has a limited length. If it began earlier, new entities could push this entity out of it.
+        // The page may end inside this entity, and the next page then lists the entities again from the cursor. A
+        // listing has a limited length, so new entities with earlier tokens could push this entity out of it. The
+        // cursor therefore moves to just before this entity's token.
         if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
         var damage = new ArrayDeque<>(chunk.damaged());
         for (var event : chunk.events()) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets the workers of a node share the events that a closed epoch announces. A worker gets what it would have read itself a moment earlier. An append
- * that has landed since then is missing from the shared result. But its epoch was already closed, so it is announced again in a later epoch, and the
+ * Lets the consumer workers of a node share their reads of the events in closed epochs. A shared result can be a moment old, and so lack an append
+ * that was stored since. That is safe: the epoch of such an append was already closed, so the append is announced again in a later epoch, and the
  * worker gets it there. Thread-safe.
  */
 final class SharedChunks {

@@ -1,8 +1,12 @@
 /**
  * Reads the change feed. Start with {@code Feed}. Not for applications.
  *
- * <p>The {@linkplain dev.parvi.persistence.cassandra.epochs epochs} explain why the feed finds every append. The section on readers of the
- * {@linkplain dev.parvi.persistence.cassandra.history histories} explains why it delivers no event that a takeover discards.
+ * <p>The feed is divided into numbered periods, the <i>epochs</i>. Before each append, its writer stores an <i>announcement</i> under the current
+ * epoch, which names the entity. The last few epochs are <i>open</i>, because appends may still arrive in them. Readers go through the announcements
+ * of the <i>closed</i> epochs, and read the events from the histories of the entities.
+ *
+ * <p>The package on {@linkplain dev.parvi.persistence.cassandra.epochs epochs} explains why the feed finds every append. The section "Readers" of the
+ * package on {@linkplain dev.parvi.persistence.cassandra.history histories} explains why the feed delivers no event that a takeover discards.
  *
  * <h2>Repeated events</h2>
  *

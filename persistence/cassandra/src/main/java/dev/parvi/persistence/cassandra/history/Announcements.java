@@ -8,7 +8,11 @@ import dev.parvi.persistence.cassandra.epochs.OwnWatermark;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** Announces the appends of this store in the change feed. The {@linkplain dev.parvi.persistence.cassandra.epochs epochs} explain the protocol. */
+/**
+ * Announces the appends of this store in the change feed. The feed is divided into numbered periods, the <i>epochs</i>. Before an append, this class
+ * writes an <i>announcement</i>: a row under the current epoch that names the entity, so that readers of the feed find its events. The package on
+ * {@linkplain dev.parvi.persistence.cassandra.epochs epochs} explains the protocol.
+ */
 public final class Announcements {
     private final Requests requests;
     private final FeedCql cql;
@@ -23,11 +27,12 @@ public final class Announcements {
     }
 
     /**
-     * Announces that events are appended after this tail, and returns the state after the append. A cached epoch may be behind the epoch in which
-     * another node has just stored the cause of this append. The effect would then precede its cause in the feed, and the end of an epoch would not
-     * be a consistent cut. This method therefore reads the epoch anew.
+     * Announces that events are appended after this tail, and returns the state after the append.
      *
-     * @param after returns the state after the append under an epoch
+     * <p>This append may be the effect of an event that another node has just stored. With a cached epoch, the append could get an earlier epoch than
+     * that event, and the feed would deliver the effect before its cause. This method therefore reads the current epoch from Cassandra.
+     *
+     * @param after computes the state of the partition after the append, given the epoch of the append
      */
     CompletableFuture<PartitionState> announce(String entity, PartitionState tail, LongFunction<PartitionState> after) {
         return epochs.read()
@@ -45,8 +50,9 @@ public final class Announcements {
     }
 
     /**
-     * Returns whether the feed is certain to find an append that has just been stored. The clocks of a suspended machine stand still, so an old
-     * cached epoch could seem recent. This method therefore reads the epoch anew.
+     * Returns whether the feed is certain to find an append that has just been stored. That requires the epoch of the append to be still open. The
+     * clocks of a suspended machine stand still, so an old cached epoch could seem recent. This method therefore reads the current epoch from
+     * Cassandra.
      */
     CompletableFuture<Boolean> confirm(String entity, PartitionState after) {
         return epochs.read()

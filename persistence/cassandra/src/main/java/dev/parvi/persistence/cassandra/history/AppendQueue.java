@@ -226,7 +226,10 @@ public final class AppendQueue {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** Runs the appends of a refused group separately, because some of them may be retries that were already stored. */
+        /**
+         * Runs the appends of a group separately, after the combined append has found an unexpected head. Some of them may be retries of appends that
+         * are already stored, and each such retry must succeed.
+         */
         private CompletableFuture<?> oneByOne(List<AppendWrite> group, Runnable slot) {
             var all = CompletableFuture.<Object>completedFuture(null);
             for (var each : group)

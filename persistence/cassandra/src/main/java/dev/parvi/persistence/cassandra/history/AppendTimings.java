@@ -12,7 +12,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Judges whether the feed has found the last append of a partition, if the owner has no watermark that could prove it.
+ * Judges from timestamps whether the feed has found the last append of a partition. Normally the
+ * {@link dev.parvi.persistence.cassandra.epochs.Watermark} of the append's owner proves that. This class is for stored appends whose owner has no
+ * watermark.
  *
  * <p>The write timestamp of a conditional write is the time of its Paxos ballot. When the feed reads a partition serially, that read completes or
  * supersedes every earlier ballot. The feed can therefore have missed an append only if the ballot came after the read. This class compares the
@@ -25,7 +27,10 @@ public final class AppendTimings {
      */
     private static final long IN_TIME_MICROS = TimeUnit.SECONDS.toMicros(Epochs.OPEN - 1);
 
-    /** A slow writer that has survived announces its append again in a later epoch. This many epochs are searched for that announcement. */
+    /**
+     * If an append was late and its writer is still running, the writer announces the append again in a later epoch. That announcement is searched
+     * for in this many following epochs.
+     */
     private static final int LATER_EPOCHS = 64;
 
     private final Requests requests;
@@ -55,9 +60,9 @@ public final class AppendTimings {
         if (tail.cas().isPlain()) return CompletableFuture.completedFuture(Timing.PLAIN);
         return epochs.read().thenCompose(seen -> {
             if (seen.finds(tail.epoch())) return CompletableFuture.completedFuture(Timing.IN_TIME);
-            // Only a conditional append can have landed too late: the first append of a partition, or any append to a
-            // partition without a term. A plain append was either acknowledged, or announced by a takeover after it had
-            // landed.
+            // A plain append was either acknowledged, which proves that it was in time, or a takeover has announced it
+            // again after it was stored. So only a conditional append can have been stored too late: the first append
+            // of a partition, or any append to a partition without a term.
             var isFirst = tail.from() <= tail.first() || tail.term().equals(Term.NONE);
             if (tail.epoch() < seen.first())
                 return CompletableFuture.completedFuture(isFirst ? Timing.EXPIRED : Timing.IN_TIME);
@@ -85,8 +90,9 @@ public final class AppendTimings {
 
     /**
      * Returns whether the feed may have passed this epoch without finding the append. A short time between announcement and append is no proof,
-     * because the announcement itself may have been late. So this method also looks at the later epochs whose start closed this epoch. If one of them
-     * was already in use before the announcement and the append were both stored, the append was late.
+     * because the announcement itself may have been late. An epoch closes when the epoch {@link Epochs#OPEN} + 1 after it begins. So this method also
+     * reads the first announcements of that later epoch and of its predecessor. If one of them was written before this announcement and its append
+     * were both stored, the append counts as late.
      */
     private CompletableFuture<Boolean> isLate(String entity, PartitionState tail, long epoch, long landedMicros) {
         return feedCql.findMarksOf(entity, List.of(epoch)).send(requests).thenCompose(marks -> {

@@ -4,11 +4,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of a partition that conditional writes depend on, exactly as they were read. The condition of the next write compares head,
- * term and plain head: if they are unchanged, no other write came between.
+ * The columns of a partition that conditional writes depend on, exactly as they were read. The next conditional write requires that {@code head},
+ * {@code term} and {@code plain} are unchanged, which proves that no other write came in between.
  *
  * @param head the last revision that was committed by a conditional write; null if the partition does not exist
- * @param plain the head after later plain appends, if it belongs to this term
+ * @param plain the head after the owner's last plain append, an insert without a condition; valid only if it was written in the current term
  * @param owner the store that may append plainly
  */
 public record CasState(

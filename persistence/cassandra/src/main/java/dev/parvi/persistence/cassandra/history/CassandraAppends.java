@@ -58,7 +58,7 @@ public final class CassandraAppends {
     /**
      * Fails with {@link NotServing}, with {@link OutcomeUnknown}, or with {@link DamagedRecord} if stored events are damaged.
      *
-     * @param onDoubt called when only the outcome of the append remains to be determined
+     * @param onDoubt called if the append was sent but its outcome is unknown, before the attempts to determine the outcome begin
      */
     public CompletableFuture<AppendResult> execute(Append append, Runnable onDoubt) {
         return execute(append, 1, onDoubt);
@@ -125,8 +125,9 @@ public final class CassandraAppends {
                     forget(append.entity());
                     if (failure != null && !RequestFailure.isTransient(unwrap(failure)))
                         return CompletableFuture.<AppendResult>failedFuture(unresolved(append, unwrap(failure)));
-                    // NotServing only means that requests are refused while the cluster does not answer. The cause to
-                    // report is the request that got no response.
+                    // While Cassandra does not answer, later attempts are refused with NotServing, which explains
+                    // nothing. So the earlier failure, the request that got no response, is kept as the cause to
+                    // report.
                     var why = failure == null || unwrap(failure) instanceof NotServing ? last : failure;
                     return later(tries).thenCompose(paused -> resolve(append, why, since, tries + 1));
                 })
@@ -150,7 +151,7 @@ public final class CassandraAppends {
         return cause instanceof Uncertain uncertain ? Failures.cause(uncertain.cause) : cause;
     }
 
-    /** Appends after this tail, which this store has recovered. */
+    /** Appends after this tail. The caller must have recovered the entity, so that this store owns the tail if it takes plain appends. */
     private CompletableFuture<Optional<AppendResult>> write(Append append, PartitionState tail) {
         var written = tail.exists() && !tail.isFull(settings) ? add(append, tail) : begin(append, tail);
         return written.thenApply(
@@ -185,8 +186,9 @@ public final class CassandraAppends {
     private CompletableFuture<Boolean> begin(Append append, PartitionState tail) {
         if (!tail.exists()) return agreeOn(append, tail);
         var sealed = tail.isSealed() ? CompletableFuture.completedFuture(true) : seal(append.entity(), tail);
-        // A new partition copies the deletion mark of the sealed partition. Another store may have changed that mark
-        // since the tail was read, so the sealed partition is read again.
+        // Each partition records up to which revision the entity's events are deleted, and a new partition copies that
+        // value from the sealed partition. Another store may have changed the value since the tail was read, so the
+        // sealed partition is read again.
         return sealed.thenCompose(isSealed -> isSealed
                 ? partitions.at(append.entity(), tail.bucket()).thenCompose(last -> agreeOn(append, last.next()))
                 : CompletableFuture.completedFuture(false));

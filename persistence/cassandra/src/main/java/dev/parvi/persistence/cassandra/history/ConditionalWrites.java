@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes conditional writes, which are lightweight transactions at the end of a history. Before each such write, it writes a fence against the
- * current owner. A store appends plainly only after a conditional write of its own. That write permanently decides which earlier plain appends are
- * kept.
+ * Makes conditional writes, which are lightweight transactions at the end of a history. The store that made the last such write is the entity's
+ * <i>owner</i>, and only the owner may append <i>plainly</i>, without a transaction. To take over an entity, this class first writes a fence, which
+ * stops the current owner from acknowledging further appends. Its conditional write then decides for good whether the owner's last plain append is
+ * kept. The package description explains the protocol.
  */
 public final class ConditionalWrites {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ConditionalWrites");
@@ -36,8 +37,9 @@ public final class ConditionalWrites {
     private final WritePermit permit;
 
     /**
-     * Caches the last appends that no takeover can discard any more. Nodes read the roster and the positions of consumers again and again, and each
-     * read would otherwise repeat the proof.
+     * Before a reader gets the last plain append of a partition, further reads must prove that no takeover can discard it. This set caches the
+     * appends with such a proof. Nodes read the roster and the positions of consumers again and again, and would otherwise repeat the proof each
+     * time.
      */
     private final Set<AppendId> proved =
             Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastUsed(PROVED_MAX)));
@@ -172,7 +174,8 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Ends this term after another store started to end it and did not finish. The node that serves the entity then takes it over again.
+     * Takes over the entity, because another store has begun a takeover in this term and has not finished it. This decides whether the last append is
+     * kept. The node that serves the entity takes it back with its next append.
      */
     private CompletableFuture<Void> settle(String entity, long bucket, Term term) {
         return partitions
@@ -214,7 +217,8 @@ public final class ConditionalWrites {
 
     /** Ensures that the owner finds a fence if it appends to this tail, and that no feed delivers events that may be discarded. */
     private CompletableFuture<Void> take(String entity, PartitionState tail) {
-        // A partition without a term has no plain appends.
+        // A partition without a term has no plain appends. No event can be discarded, so readers need no mark in the
+        // column "taken".
         return tail.term().equals(Term.NONE)
                 ? raise(entity, tail)
                 : raise(entity, tail).thenCombine(requests.send(cql.take(entity, tail)), (raised, taken) -> raised);
@@ -223,8 +227,8 @@ public final class ConditionalWrites {
     /**
      * Commits whether the last append is kept. Returns an empty result if another store was faster.
      *
-     * <p>The owner's watermark can prove that the feed has an append, but this write replaces the owner in the partition, so that proof is lost.
-     * Before it keeps an append, this method therefore ensures that the feed has it.
+     * <p>The proof that the feed has the last append is usually the watermark of the partition's owner. This write replaces the owner, so later
+     * readers cannot find that watermark. Before it keeps the append, this method therefore ensures that the feed has it.
      */
     private CompletableFuture<Optional<PartitionState>> decide(String entity, PartitionState tail, List<Row> added) {
         var after = tail.takenOver(!added.isEmpty(), fences.self());

@@ -22,10 +22,13 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares the statements for events, fences and snapshots. Conditional writes use the consistency levels of the scope. */
+/** Prepares the statements for events, fences and snapshots. The configured {@link CassandraSettings.Scope} determines their consistency levels. */
 public final class Cql {
     private static final String PARTITION = " WHERE entity = ? AND bucket = ?";
-    /** A read repairs only the columns that it selects, so columns that belong together are selected together. */
+    /**
+     * The columns with the state of a partition. Cassandra's read repair covers only the selected columns. These columns must stay consistent with
+     * each other, so they are selected together.
+     */
     private static final String TAIL =
             "head, first, bytes, sealed, deleted, last_epoch, last_from, turn, owner, plain, taken";
 
@@ -247,7 +250,7 @@ public final class Cql {
         return quorum(raiseFence.bind(owner, taker, number, entities, number));
     }
 
-    /** Finds the stores that have taken over entities from this owner, with the number of entities. */
+    /** Finds the stores that have taken over entities from this owner, and how many entities each store has taken. */
     Statement<?> findFences(UUID owner) {
         return quorum(findFences.bind(owner));
     }
@@ -260,12 +263,15 @@ public final class Cql {
         return quorum(findFenced.bind(owner, taker));
     }
 
-    /** Marks a partition that is about to be taken over, so that no feed delivers events that may be discarded. */
+    /**
+     * Sets the column {@code taken} of a partition that is about to be taken over. The takeover may discard the last plain append, so readers that
+     * see this mark do not return that append until the takeover is decided.
+     */
     Statement<?> take(String entity, PartitionState tail) {
         return quorum(take.bind(tail.term().timestamp(0), tail.term().number(), entity, tail.bucket()));
     }
 
-    /** Finds the term of a partition, and whether a store is about to end it. */
+    /** Finds the term of a partition, and whether a store has begun to take the partition over ({@link #take}). */
     Statement<?> findTerm(String entity, long bucket) {
         return quorum(findTail.bind(entity, bucket));
     }

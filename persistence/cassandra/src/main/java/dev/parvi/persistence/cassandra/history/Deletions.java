@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Deletes events from the start of a history. The deletion is first recorded in the last partition, so that readers do not report the events as
- * missing. The earlier partitions are then emptied, the oldest first. Empty partitions therefore precede all others, which lets the next deletion
- * find and complete a deletion that a crash has interrupted. Each step is conditional on an unchanged partition, so a step that is executed late
- * has no effect.
+ * missing. The earlier partitions are then emptied, the oldest first. If a crash interrupts this work, the next deletion completes it: emptied
+ * partitions precede all others, so it continues after the last emptied partition. Each step is conditional on an unchanged partition, so a step that
+ * is executed late has no effect.
  */
 public final class Deletions {
     private static final int TRIES_MAX = 5;
@@ -63,9 +63,10 @@ public final class Deletions {
             var last = Math.min(revision, tail.head());
             if (last == 0) return CompletableFuture.completedFuture(null);
             if (last <= tail.deleted()) return emptyBefore(entity, tail, tail.deleted());
-            // The tail is sealed, so another store may be creating the next partition, with a copy of the tail's
-            // deletion mark. That copy would miss a later change of the mark. The next partition is therefore created
-            // first, and the deletion is recorded there.
+            // If the tail is sealed, another store may be creating the next partition right now. The new partition
+            // copies from the tail up to which revision events are deleted, so it would miss a deletion that is
+            // recorded in the tail afterwards. The next partition is therefore created first, and the deletion is
+            // recorded there.
             if (tail.isSealed())
                 return begin(entity, tail.next()).thenCompose(begun -> mark(entity, revision, tries + 1));
             return delete(entity, tail, last)

@@ -15,12 +15,16 @@ import java.util.stream.LongStream;
 /**
  * Completes the change feed of a restored keyspace, by deriving the most recent announcements from the events and writing them again.
  *
- * <p>Cassandra's snapshots of two tables are from different moments. A restored event may therefore lack its announcement, although a watermark
- * states that the feed has the event. Each announcement is written into the epoch of its event, so readers get no event twice or out of order. The
- * restored current epoch may also be older than the events, and is then moved past them.
+ * <p>The feed finds an event through its announcement, a row in another table. Cassandra's snapshots of two tables are from different moments, so a
+ * restored event may lack its announcement. Nothing else would repair that, because a restored watermark may state that the feed has the event. Each
+ * announcement is written into the epoch of its event, so readers get no event twice or out of order. The restored current epoch may also be older
+ * than the events, and is then moved past them.
  */
 public final class FeedCompletion {
-    /** Epochs last a second or longer, so this covers snapshots that were taken within an hour. */
+    /**
+     * The number of recent epochs whose announcements are written again. An epoch lasts at least a second, so this covers snapshots of tables that
+     * were taken up to an hour apart.
+     */
     private static final long EPOCHS = 3_600;
 
     private static final int PAGE = 500;
@@ -46,9 +50,10 @@ public final class FeedCompletion {
     }
 
     /**
-     * Handles one page of entities, and returns the cursor of the next page, or an empty string after the last page. A keyspace with
-     * {@link Leftovers} may still be exported, and an export needs a complete feed. Leftovers are therefore reported only after the last page is
-     * handled.
+     * Handles one page of entities, and returns the cursor of the next page, or an empty string after the last page.
+     *
+     * <p>If the keyspace has {@link Leftovers}, this method fails, but only after it has handled the last page. The operator may still want to export
+     * such a keyspace, and an export needs a complete feed.
      */
     public CompletableFuture<String> completePage(String cursor) {
         var scanned = new ArrayList<Row>();

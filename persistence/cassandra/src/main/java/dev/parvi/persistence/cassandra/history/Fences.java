@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the entities to which this store may append plainly, and the fences with which other stores take them over. Apache BookKeeper
- * uses the same method to close the ledger of a lost writer. The package description explains why it is sufficient.
+ * Tracks the entities that this store owns, and so may append to without a transaction. To take over such an entity, another store first writes a
+ * <i>fence</i>: a row that is addressed to the owner and names the entity. The owner checks for fences before it acknowledges an append. Apache
+ * BookKeeper uses the same method to close the ledger of a lost writer. The package description explains why it is sufficient.
  *
  * <p>A fence is one row that is written once. If the server that stores it is lost permanently, its replacement may copy the one replica that missed
- * the row. A quorum may then no longer find the fence. A replacement takes longer than {@link #GAP_MAX}, so a store that checks more often finds the
- * fence first. A store that has not checked for that long, for example because its process was suspended, gives up all its entities. A wrong clock
- * can only cause it to do so unnecessarily.
+ * the row. A quorum may then no longer find the fence. Replacing a server takes longer than {@link #GAP_MAX}, so an owner that checks at shorter
+ * intervals finds the fence before it can be lost. A store that has not checked for that long, for example because its process was suspended, gives
+ * up all its entities. A wrong clock can at worst make a store give up its entities unnecessarily.
  */
 public final class Fences {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.Fences");
@@ -47,8 +48,8 @@ public final class Fences {
     static final Duration SHARED_FOR = Duration.ofMillis(100);
 
     /**
-     * A fence names only this many of the last entities. If another store takes over more between two checks, the owner cannot find out which
-     * entities it has lost, and gives up all of them.
+     * A fence names at most this many entities, the most recent ones. If another store takes over more entities between two checks, the owner cannot
+     * find out which entities it has lost, and gives up all of them.
      */
     private static final int NAMES_MAX = 512;
 
@@ -87,7 +88,8 @@ public final class Fences {
     }
 
     /**
-     * Must be called before the conditional write that makes this store the owner, so that a fence that is written meanwhile is not missed.
+     * Registers a {@link Hold}, the right to append to the entity, which is not usable yet. A check for fences removes only registered holds. So call
+     * this method before the conditional write that makes this store the owner, or a fence that follows right after that write could be missed.
      */
     synchronized Hold begin(String entity) {
         var hold = new Hold();

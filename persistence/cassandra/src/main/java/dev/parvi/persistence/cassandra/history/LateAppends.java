@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Ensures that the change feed has the last append of a partition before a load or a read returns that append. The append may have landed after the
- * readers of the feed had passed its epoch, and its writer may have failed before it could announce the append again. This class therefore
- * announces the append again, unless the store has a proof that the feed finds it. Thread-safe.
+ * Ensures that the change feed has the last append of a partition before a load or a read returns that append. An append is announced under an epoch,
+ * a numbered period of the feed, before it is stored. A slow append may be stored only after the readers of the feed have passed that epoch. Its
+ * writer then announces it again, but may fail before it can do so. This class therefore announces the append again, unless there is a <i>proof</i>
+ * that the feed finds it. The package on {@linkplain dev.parvi.persistence.cassandra.epochs epochs} lists the proofs. Thread-safe.
  */
 public final class LateAppends {
     private static final int TRIES_MAX = 5;
@@ -64,9 +65,11 @@ public final class LateAppends {
     }
 
     /**
-     * Ensures that the feed has the last append before a reader gets it. An append whose owner has no watermark often has no proof. If readers
-     * announced such appends, one pass over the store would repeat an event of each such entity, so this method does not announce them. A role that
-     * may only read cannot announce at all, and leaves that to the nodes.
+     * Ensures that the feed has the last append before a reader gets it. There are two exceptions.
+     *
+     * <p>If the append's owner has no watermark, there is often no proof. Announcing all such appends would make one pass over the store repeat an
+     * event of each such entity, so this method does not announce them. And a Cassandra role that may only read cannot announce anything, so it
+     * leaves that to the nodes.
      */
     public CompletableFuture<Void> beforeRead(String entity, PartitionState tail) {
         if (!tail.endsWithAppend()) return Futures.done();
@@ -88,8 +91,9 @@ public final class LateAppends {
     private CompletableFuture<Void> ensure(String entity, PartitionState tail, boolean isLoad) {
         if (!isNeeded(entity, tail)) return Futures.done();
         var append = tail.lastAppend(entity);
-        // Asking for epoch 0 accepts any cached watermark, and so saves a read. That is enough if the append has
-        // another proof, such as an epoch that is still open.
+        // The owner's watermark must reach the epoch of the append only if there is no other proof, such as an epoch
+        // that is still open. If there is another proof, this asks for epoch 0. Any cached watermark reaches that
+        // epoch, which saves a read.
         var found = epochs.recent()
                 .thenCompose(seen -> watermarks.reaching(
                         append.owner(),
@@ -97,8 +101,9 @@ public final class LateAppends {
                                 ? 0
                                 : append.epoch()));
         return found.thenCompose(known -> {
-            // Before any other write, an owner with a watermark ensures that the feed has the last append. So if the
-            // partition's last write was not an append, that append needs no further proof.
+            // An owner with a watermark ensures that the feed has the last append before it makes a write of another
+            // kind, such as a takeover. So if the partition's last write was not an append, the last append needs no
+            // further proof.
             boolean isSettled = known.map(watermark -> !tail.endsWithAppend() || watermark.covers(append.epoch()))
                     .orElse(!isLoad);
             if (isSettled || proven.contains(append)) return Futures.done();
@@ -110,9 +115,11 @@ public final class LateAppends {
     }
 
     /**
-     * Announces the append in the current epoch of {@code seen}, unless it has a proof. The caller must read {@code seen} before this method looks
-     * for proofs. This process may pause after it has found no proof, while another node announces the append. The delayed announcement then goes
-     * into an old epoch that readers have passed, and so repeats no event.
+     * Announces the append in the current epoch of {@code seen}, unless it has a proof.
+     *
+     * <p>This process may pause after it has found no proof, while another node announces the append. The caller must therefore read {@code seen}
+     * before this method looks for proofs. A delayed announcement then goes into an old epoch that readers have already passed, and so does not
+     * repeat the event.
      */
     private CompletableFuture<Void> announceUnlessProven(
             AppendId append, PartitionState tail, Epochs.Seen seen, int tries) {

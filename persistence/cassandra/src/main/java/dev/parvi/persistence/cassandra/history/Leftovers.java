@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * Finds leftovers in a restored keyspace: writes that were restored although the writes before them were not. Two kinds would hide new events:
  *
  * <ul>
- *   <li>A plain append of a later term has higher timestamps than the appends of the next owner, and would win against them.
- *   <li>A partition that follows an unsealed partition takes the place of the partition that an owner would create next.
+ *   <li>A plain append was restored, but the conditional write that began its term was not. The append then has higher timestamps than the appends of
+ *       the next owner, and would win against them.
+ *   <li>A partition was restored, but the seal of the previous partition was not. The restored partition then takes the place of the partition that
+ *       an owner would create next.
  * </ul>
  *
  * <p>Other leftovers either are a part of the history, or leave a gap that {@code parvi verify} reports.

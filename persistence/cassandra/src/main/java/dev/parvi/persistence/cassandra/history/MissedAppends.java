@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches for events that entities have loaded, but that the feed may lack. This concerns only owners without a watermark: when such an owner took
- * over an entity, it did not announce a late conditional append again. The entity's next event did announce that append, so only the last append of
- * an entity can be missing.
+ * Searches for events that entities have loaded, but that the feed may lack. This concerns only data from owners without a watermark. A conditional
+ * append can be stored after the feed has passed its epoch, and such an owner did not announce that append again when it took over the entity. The
+ * announcement of the entity's next event covered the late append too. So only the last append of an entity can be missing.
  */
 public final class MissedAppends {
     private static final int PAGE = 500;

@@ -27,7 +27,10 @@ public final class PartitionState {
         return new PartitionState(missing);
     }
 
-    /** Creates the state from the committed columns. Some of them are outdated if the owner has appended plainly since. */
+    /**
+     * Creates the state from the columns that the last conditional write has set. If the owner has appended plainly since then, some of these columns
+     * are outdated, and are replaced with the values in the column {@code plain}.
+     */
     static PartitionState read(Draft committed) {
         if (committed.cas.isPlain()) {
             var plain = committed.cas.plain();
@@ -54,7 +57,7 @@ public final class PartitionState {
         return is.first;
     }
 
-    /** Returns the revision of the entity's last event, 0 if it has none. */
+    /** Returns the last revision up to the end of this partition. For the tail, that is the entity's last revision, or 0 if it has no events. */
     public long head() {
         return is.head;
     }
@@ -129,7 +132,7 @@ public final class PartitionState {
         return after;
     }
 
-    /** Returns the state after a conditional write by this store that changes the seal and the deletion mark, but no events. */
+    /** Returns the state after a conditional write by this store that sets {@link #isSealed} and {@link #deleted}, but changes no events. */
     PartitionState afterConditionalWrite(boolean isSealed, long deleted, UUID self) {
         var after = new Draft(is);
         after.isSealed = isSealed;
@@ -162,9 +165,9 @@ public final class PartitionState {
      * Otherwise, it is discarded, and was never acknowledged.
      */
     PartitionState takenOver(boolean isLastThere, UUID self) {
-        // A partition without a term is from schema version 2. If its keys were deleted, that deletion has the
-        // timestamp of a clock. Plain appends have far lower timestamps, so the deletion would hide their keys. Such a
-        // partition is therefore sealed.
+        // A partition without a term is from schema version 2. If its idempotency keys were deleted, the tombstone has
+        // the time of a clock as its timestamp. Plain appends have far lower timestamps, so the tombstone would hide
+        // their keys too. Such a partition is therefore sealed, and later appends go to a new partition.
         var mustSeal = is.cas.term().equals(Term.NONE) && is.deleted >= is.first;
         var kept = isLastThere || !is.cas.isPlain() ? this : withoutLast();
         return kept.afterConditionalWrite(mustSeal, is.deleted, self);
@@ -176,8 +179,8 @@ public final class PartitionState {
     }
 
     /**
-     * Returns whether an event with this timestamp was added plainly in this term. A replica may still have an event that was discarded
-     * earlier.
+     * Returns whether an event with this timestamp was added plainly in this term. A replica may still have a discarded event with the same revision,
+     * but that event has the timestamp of an earlier term.
      */
     boolean isOfTerm(long revision, long timestamp) {
         return timestamp == term().timestamp(revision);
@@ -190,7 +193,7 @@ public final class PartitionState {
         return terms != 0 ? terms > 0 : is.head > other.is.head;
     }
 
-    /** Returns whether this event was added plainly and may not have reached a quorum. The next recovery decides. */
+    /** Returns whether this event was added plainly and may not have reached a quorum. The next takeover decides whether the event is kept. */
     public boolean isUncertain(long revision) {
         return is.cas.isPlain() && is.from <= revision && revision <= is.head;
     }

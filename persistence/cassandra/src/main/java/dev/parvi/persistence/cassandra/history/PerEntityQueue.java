@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * Runs one group of writes per entity at a time, and a bounded number of groups in total. Writes that arrive meanwhile wait and form the
- * entity's next group, which is a group commit per entity. A lane exists only while it has waiting or running writes.
+ * Runs one group of writes per entity at a time, and a bounded number of groups in total. Writes that arrive meanwhile wait and form the entity's
+ * next group, as in a group commit. The queue of one entity is a <i>lane</i>, which exists only while it has waiting or running writes.
  *
  * @param <W> the type of a write
  */
@@ -87,7 +87,7 @@ final class PerEntityQueue<W> {
         /**
          * Returns a future that completes when the next group of the entity may run. Must not throw an exception.
          *
-         * @param slot one of the bounded number of slots; a group may release it early if it only has to wait
+         * @param slot releases the group's place among the limited number of running groups. A group may call it early if it only has to wait
          */
         CompletableFuture<?> start(List<W> group, Runnable slot);
     }

@@ -7,13 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a value for the entities that were used last, as many of each type as a node keeps in memory. The logs about entities, such as {@code
- * .outcomes/TYPE/ID} and {@code .steps/CONSUMER/TYPE/ID}, count as types of their own. Not thread-safe.
+ * Caches a value for each recently used entity. The size limit applies to each entity type separately, as it does for the entities that a node keeps
+ * in memory. The logs about entities, such as {@code .outcomes/TYPE/ID} and {@code .steps/CONSUMER/TYPE/ID}, count as types of their own. Not
+ * thread-safe.
  */
 public final class RecentEntities<V> {
     /**
-     * The type is the start of an id, and other persistent actors may have any ids, so there can be any number of types. To bound the memory, all
-     * types beyond this number share one map.
+     * The type is taken from the start of an id. Persistent actors other than Parvi's entities may have ids of any form, so there can be any number
+     * of types. To bound the memory, all types beyond this number share one map.
      */
     private static final int TYPES_MAX = 1_000;
 

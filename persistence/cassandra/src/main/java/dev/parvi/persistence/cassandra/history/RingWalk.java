@@ -94,7 +94,10 @@ public final class RingWalk {
                 .thenApply(done -> found.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Returns the extent of an entity. A sealed partition does not contain the entity's head, so the last one is read. */
+    /**
+     * Returns the extent of an entity. If the first partition is sealed, the entity's head may be in a later partition, so the last partition is
+     * read.
+     */
     private CompletableFuture<EntityExtent> extent(Row row) {
         var entity = String.valueOf(row.getString("entity"));
         var first = Cql.tail(0, row);

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores snapshots with plain writes, which are ordered by the clocks of their writers. That is safe for three reasons: a snapshot contains its
- * revision, snapshots of different writers do not replace each other, and deletions only cover revisions before the snapshots that are kept.
+ * Stores snapshots with writes that have no condition, so the clocks of their writers order them. Wrong clocks do no harm, for three reasons: a
+ * snapshot contains its revision, snapshots of different writers do not replace each other, and deletions only cover revisions before the snapshots
+ * that are kept.
  */
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.Snapshots");

@@ -12,8 +12,8 @@ public record Term(long number) {
     static final Term NONE = new Term(0);
 
     /**
-     * Each new term adds {@code 1 << REVISION_BITS} to the timestamps. A new term can also go back in revisions, but only by one discarded append,
-     * which has far fewer events than that. So the plain writes of a later term always have higher timestamps.
+     * The timestamp of a plain append is its revision, plus {@code 1 << REVISION_BITS} for each term. A takeover that discards an append lowers the
+     * revision, but one append has far fewer events than a term adds. So the plain appends of a later term always have higher timestamps.
      */
     private static final int REVISION_BITS = 20;
 

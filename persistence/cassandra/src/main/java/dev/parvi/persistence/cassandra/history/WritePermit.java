@@ -5,9 +5,9 @@ import dev.parvi.core.membership.Roster;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stops the writes of a node that the roster has removed. Cassandra cannot read the roster in the transaction of a write. A node therefore reads
- * the entity, then checks the roster, and then makes its conditional write. A successor removes the node from the roster before it takes over the
- * entity, which leaves two cases:
+ * Stops the writes of a node that was removed from the {@link Roster}, the stored list of members. Cassandra cannot read the roster in the
+ * transaction of a write. A node therefore reads the entity, then checks the roster, and then makes its conditional write. Another node, the
+ * successor, takes over the entity only after the first node is removed from the roster. That leaves two cases:
  *
  * <ul>
  *   <li>The successor took over before the node's read. The removal then preceded the check, so the check fails.

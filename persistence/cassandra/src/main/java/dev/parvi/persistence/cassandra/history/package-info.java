@@ -1,22 +1,23 @@
 /**
  * Stores the events and snapshots of entities: appends, fencing, reads and deletions. Start with {@code CassandraAppends}. Not for applications.
  *
- * <p>A lightweight transaction for every append would be safe and simple, but costs about ten times as much as a plain insert. Most appends
- * come from the one node that serves the entity. That node therefore takes over the entity with one transaction, and then inserts events
- * plainly. This page explains why two owners still never store the same revision, and why no acknowledged event is lost. {@code
- * WriteProtocolTest} checks the protocol in a model that runs the decisions of {@link dev.parvi.persistence.cassandra.history.PartitionState}, and
- * {@code StoreSimulationTest} runs the whole store on a simulated ring.
+ * <p>A lightweight transaction for every append would be safe and simple, but costs about ten times as much as a plain insert. Most appends come from
+ * the one node that serves the entity. That node therefore takes over the entity with one transaction, and then inserts events <i>plainly</i>, which
+ * means without a transaction or a condition. This page explains why two owners still never store the same revision, and why no acknowledged event is
+ * lost. {@code WriteProtocolTest} checks the protocol in a model that runs the decisions of
+ * {@link dev.parvi.persistence.cassandra.history.PartitionState}, and {@code StoreSimulationTest} runs the whole store on a simulated ring.
  *
  * <h2>Terms</h2>
  *
  * <ul>
- *   <li><b>Partition.</b> A history is a chain of bounded partitions, numbered from 0. All but the last one, the tail, are sealed.
- *       Static columns contain the start and the end of a partition. They are written with the events, in one mutation of one partition,
- *       which a replica applies completely or not at all.
- *   <li><b>Conditional write.</b> A lightweight transaction on one partition. Its condition is that the columns {@code head}, {@code turn}
- *       and {@code plain} still have the values that were read at SERIAL. A change that was made by a conditional write is committed.
+ *   <li><b>Partition.</b> A history is a chain of bounded partitions, numbered from 0. The last partition is the <i>tail</i>. All others are
+ *       <i>sealed</i>: they take no further events. Static columns contain the start and the end of a partition. They are written with the events, in
+ *       one mutation of one partition, which a replica applies completely or not at all.
+ *   <li><b>Conditional write.</b> A lightweight transaction on one partition. Its condition is that the columns {@code head}, {@code turn} and
+ *       {@code plain} still have the values that were read at SERIAL. A change counts as <i>committed</i> if a conditional write has made it.
  *   <li><b>Term.</b> The number of conditional writes to a partition, in the column {@code turn}. Each of them starts a term.
- *   <li><b>Owner.</b> The store that made the last conditional write. A store that is reopened is a different owner.
+ *   <li><b>Owner.</b> The store that made the last conditional write. On this page, a <i>store</i> is one open instance of the event store, such as
+ *       the instance in one node. A store that is reopened is a different owner.
  *   <li><b>Plain append.</b> An insert by the owner, at a quorum. It also writes the column {@code plain}: the term and the new head.
  *   <li><b>Fence.</b> A row, written at a quorum and addressed to an owner. It names an entity that another store is about to take over.
  * </ul>
@@ -32,23 +33,24 @@
  *   <li>It reads the tail at SERIAL.
  *   <li>It writes a fence, and waits until a quorum has it.
  *   <li>It reads the events of the last plain append at a quorum. If all of them exist, the append is kept. Otherwise, it is discarded.
- *   <li>It commits the result with a conditional write, which starts a new term. This writes the head, and the kept events again.
+ *   <li>It commits the result with a conditional write, which starts a new term. That write sets the head, and writes the kept events again.
  * </ol>
  *
  * <h2>Invariants</h2>
  *
  * <ol>
  *   <li><b>An acknowledged append is kept.</b> Its events were at a quorum before the owner checked for fences. If the owner found none, then no
- *       fence was at a quorum when the check began. A store that takes over therefore reads the tail's events after the insert, and finds them. If
- *       that store has read the tail before the insert, the insert has changed {@code plain} since. Its conditional write then fails, and it starts
- *       again.
+ *       fence was at a quorum when the check began. A store that takes over therefore reads the tail's events after the insert, and finds them. That
+ *       store may have read the state of the tail before the insert, and so not know of the append. But the insert has then changed {@code plain}, so
+ *       the store's conditional write fails, and the store starts again.
  *   <li><b>At most one append is undecided.</b> An owner sends the next append only after the previous one was acknowledged ({@code
  *       PerEntityQueue}). A new owner therefore decides about one append at most.
- *   <li><b>Discarded events do not return.</b> The timestamps of plain writes are not times. They grow with term and revision, and are
- *       lower than the timestamps of all conditional writes. A mutation of an old term that arrives late, through a hint or a repair, does not
- *       replace existing values, and events after the head are ignored.
- *   <li><b>An owner that finds a fence decides nothing itself.</b> It takes over the entity again, and then compares the writer and the
- *       bytes at the revisions of its append. If they differ, the append was fenced.
+ *   <li><b>Discarded events do not return.</b> The write timestamps of plain appends do not come from a clock. They grow with term and revision, and
+ *       are lower than the timestamps of all conditional writes. A mutation of an old term may arrive late, through a hint or a repair. Its lower
+ *       timestamp keeps it from replacing newer values, and readers ignore any events that it adds after the head.
+ *   <li><b>An owner that finds a fence decides nothing itself.</b> It cannot know whether the other store has kept its append. So it takes over the
+ *       entity again, and then reads the events at the revisions of that append. If they are missing, or their writer or bytes differ, the append was
+ *       discarded.
  *   <li><b>A store appends only to a history that it owns.</b> It becomes the owner by its own conditional write, before the entity is
  *       served.
  * </ol>
@@ -58,9 +60,10 @@
  *
  * <h2>Removed nodes</h2>
  *
- * <p>A node that is paused after its check of the roster ({@code WritePermit}) may store one append after its removal, which it does not
- * acknowledge. If the entity has events, the takeover keeps or discards that append for good. An entity without events has no owner to fence, so
- * the late append can still create it. Until its own first append, the next node therefore reads the head before each answer that stores no events
+ * <p>Before a write, a node checks that the roster of members still lists it ({@code WritePermit}). A node that is paused after that check may still
+ * store one append after its removal, but does not acknowledge it. If the entity has events, the takeover by the next node keeps or discards that
+ * append for good. An entity without events has no owner to fence, so the late append can still create the entity after the next node has loaded it.
+ * Until its own first append, the next node therefore reads the head again before each answer that stores no events
  * ({@code Sequencer.expectLateAppend}).
  *
  * <h2>Lost responses</h2>
@@ -71,10 +74,12 @@
  *
  * <h2>Readers</h2>
  *
- * <p>A reader may see the last plain append before it is decided, and copy it to more replicas by read repair. A takeover that has already missed
- * that append would still discard it. So a store that takes over writes the column {@code taken} before its third step. A reader returns such an
- * event only after it has found the event at a quorum <i>and</i> then seen that {@code taken} is not set for the term. If it is set, the reader waits
- * for the takeover, and ends the term itself if the takeover does not finish.
+ * <p>A reader must not return an event that a takeover later discards. Finding the last plain append at a quorum is not enough: a takeover may have
+ * missed the append just before the reader's own read repair copied it to more replicas. That takeover would still discard the append.
+ *
+ * <p>A store that takes over therefore sets the column {@code taken} before it reads the events in its third step. A reader returns an event of the
+ * last plain append only if it has found the event at a quorum, <i>and</i> has afterwards seen that {@code taken} is not set for the term. If
+ * {@code taken} is set, the reader waits for the takeover. If the takeover does not finish, the reader takes over the entity itself.
  *
  * <h2>Time</h2>
  *
@@ -91,9 +96,9 @@
  *
  * <h2>Cost</h2>
  *
- * <p>Most appends need a second write, their announcement. An append therefore costs a server about three times the processor time of a plain
- * insert, and a command waits for two syncs of the commit log. Each write keeps a thread of the server until its sync, so a longer
- * {@code commitlog_sync_group_window} or fewer {@code concurrent_writes} limit the rate of commands, even on a large server.
+ * <p>Most appends need a second write, their announcement. An append therefore costs a server about three times the processor time of a plain insert,
+ * and a command waits for two syncs of the commit log. Each write occupies a thread of the server until the commit log is synced. A longer
+ * {@code commitlog_sync_group_window} or fewer {@code concurrent_writes} therefore limit the rate of commands, even on a large server.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.history;
