@@ -61,7 +61,7 @@ public sealed interface Effect<R extends Message> extends NoteEffect<R> permits 
          *
          * <p>The replies of all earlier commands are removed at once, so even a prompt retry gets {@code key-expired}. The method name, time, sender
          * and key hash of each earlier command are removed after the time {@code keep}. If the type has no such time, they are removed after
-         * {@code expire_after}, or else never.
+         * {@code expire_after}, or else never. If a key contains no time, or a consumer has chosen it, its hash stays even then.
          */
         public Events<S> thenForget() {
             return new Events<>(events, true);

@@ -168,7 +168,7 @@ public interface EventContext extends EntityClient {
      * month and on every Monday.
      *
      * <p>When clocks go forward, as for daylight saving time, an occurrence in the skipped interval moves later by the length of that interval. When
-     * clocks go back, an occurrence in the repeated interval is sent only once, unless the hour field is {@code *}.
+     * clocks go back, an occurrence in the repeated interval is sent only once, unless the hour field has all 24 hours, as {@code *} does.
      *
      * @param cron the minute, hour, day of the month, month and day of the week, such as {@code 0 3 * * *}
      * @throws IllegalArgumentException if the cron expression is invalid, or the name is too long

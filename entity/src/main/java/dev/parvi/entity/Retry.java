@@ -71,9 +71,9 @@ public final class Retry {
      * 50 seconds.
      *
      * <p>An interrupt does not end a read from a plain socket, so give each connection a time limit for reads. Otherwise the attempt hangs, and still
-     * counts for {@link Limit#atOnce}. Without that limit, further attempts begin until the step has half of the node's places for hanging attempts.
-     * Steps of that name then wait until connections close or the node restarts. A node has 256 to 8,192 places, as its heap, its memory and its
-     * limits of files and threads allow.
+     * counts for {@link Limit#atOnce}. Without {@code atOnce}, further attempts begin until the step has half of the node's places for hanging
+     * attempts. Steps of that name then wait until connections close or the node restarts. A node has 256 to 8,192 places, as its heap, its memory
+     * and its limits of files and threads allow.
      *
      * @throws IllegalArgumentException if the time is not from 1 ms to 7 days
      */

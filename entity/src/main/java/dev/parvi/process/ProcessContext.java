@@ -382,8 +382,8 @@ public interface ProcessContext extends EntityClient, Steps {
      * Marks a change of the code: {@code if (process.isAfter("fraud-check")) ...}. Returns false if the process has passed this place with code that
      * lacked the marker. Each run gets one answer for each name. To change the later passes of a loop, add the pass: {@code "tax-" + period}.
      *
-     * <p>After {@link #continueWith}, it returns true for every name. To keep the earlier answer, pass it in the next request:
-     * {@code next.setHasDeposit(process.isAfter("deposit"))}.
+     * <p>After {@link #continueWith}, the next run has none of the earlier answers, so a name that was false becomes true. To keep the earlier
+     * answer, pass it in the next request: {@code next.setHasDeposit(process.isAfter("deposit"))}.
      *
      * <p>If the marker chooses which provider a step calls, add the provider to the input of the step. After a rollback, Parvi then holds the
      * processes that have used the new provider. Otherwise they would silently continue with the old provider.

@@ -50,12 +50,13 @@ import org.jspecify.annotations.Nullable;
  * <p>An attempt is interrupted in these cases:
  *
  * <ul>
- *   <li>Its time limit is over. Another attempt follows. If the code does not notice the interrupt, as in a blocking socket, Parvi uses its late
+ *   <li>Its time limit is over. The attempt counts as failed. If the code does not notice the interrupt, as in a blocking socket, Parvi uses its late
  *       result, unless the step already has a result or has given up. The attempt may still be running when the compensations start.
  *   <li>Its process is cancelled. If the code ignores the interrupt, the compensations start anyway after about ten seconds. A cancellation does not
  *       interrupt a call of {@code process.step} that may take at most 50 seconds and has no {@link dev.parvi.entity.Limit}.
- *   <li>Its node stops, as in a rolling update. A long step is then interrupted after five seconds, and does not use up an attempt. Another node
- *       repeats it with the same key. It starts over unless it has {@linkplain ProcessContext#recordProgress recorded its progress}.
+ *   <li>Its node stops, as in a rolling update. A long step is then interrupted after five seconds, or after up to 19 seconds if the node waits for
+ *       a slow consumer. That does not use up an attempt. Another node repeats the step with the same key. It starts over unless it has
+ *       {@linkplain ProcessContext#recordProgress recorded its progress}.
  * </ul>
  *
  * <p>Parvi discards a value that the code returns after it has caught an {@link InterruptedException}, or within 250 ms of the interrupt, because

@@ -9,8 +9,9 @@
  *
  * <p>Callers take turns in the queue. But clients behind one address cannot be told apart, so pages and lists also have a limit of their own.
  *
- * <p><b>Callers.</b> A caller is a principal, or else an address. A full queue makes room for a caller who has fewer places than another. One caller
- * gets at most eight ninths of the places for requests that wait for a change, and of the memory for replies that are being built.
+ * <p><b>Callers.</b> A caller is a principal, or else an address. A full queue makes room for a caller who has at least two places fewer than
+ * another. One caller gets at most eight ninths of the places for requests that wait for a change, and of the memory for replies that are being
+ * built.
  *
  * <p><b>Further limits</b> apply to large responses:
  *
@@ -31,7 +32,8 @@
  *   <li>Each connection takes 50 KiB, and 128 KiB in the kernel. The buffers of TLS add 90 KiB, and up to 300 KiB while data waits in them.
  *   <li>Request bodies take {@code bodies-bytes-max + 16 KiB * (requests-max + queue-max)}. Each connection that is sending a body adds 16 KiB, or
  *       one chunk of up to 4/3 of {@code body-bytes-max}.
- *   <li>Unread responses take {@code answers-bytes-max}.
+ *   <li>Unread responses take {@code answers-bytes-max}. Long replies, lists and streams add the shares of it that are listed above. Batches add
+ *       another half.
  *   <li>Each replay and each page that is being read takes about 10 MiB, and a list with replies adds 16 replies. Streams of events read 8 pages at
  *       once, and live lists another 8.
  *   <li>Each of the three rate limits takes 100 bytes for each of {@code rates.entries-max}.

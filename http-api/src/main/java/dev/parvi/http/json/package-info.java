@@ -13,7 +13,8 @@
  *
  * <p>Some values have no JSON form: a {@code Timestamp} or {@code Duration} out of range, NaN in a {@code Value}, and an {@code Any} of an unknown
  * type. A node refuses them even in a binary body. If an entity has stored such a value, JSON responses omit the field. A reply names the omitted
- * field in the header {@code Unreadable-Fields}. An event or outcome names it in the field {@code unreadable}.
+ * field in the header {@code Unreadable-Fields}. An event or a stored outcome names it in the field {@code unreadable}, and an outcome in a batch in
+ * {@code unreadableFields}.
  */
 @NullMarked
 package dev.parvi.http.json;

@@ -39,11 +39,11 @@
  * <ul>
  *   <li>Requests are validated as over HTTP. If a custom path binds the entity's id to a request field, the node fills that field. A record with
  *       another id in that field becomes a dead letter.
- *   <li>For protobuf, the header of Confluent's Schema Registry names the message by its position in the producer's {@code .proto}. Unless the
- *       position is the first, the request must have the same position in its own {@code .proto}, or the record becomes a dead letter.
+ *   <li>For protobuf, the header of Confluent's Schema Registry names the message by its position in the producer's {@code .proto}. The record
+ *       becomes a dead letter if the request's own {@code .proto} has another message at that position, unless the position is the first.
  *   <li>If a dead letter is too large for its topic, its largest parts are left out, and {@code parvi-reason} names them.
- *   <li>If {@code dead-letters} would send a record back to its own topic, directly or through other topics, the node writes no dead letter, and only
- *       logs the record's offset.
+ *   <li>If {@code dead-letters} names a record's own topic, the node writes no dead letter, and only logs the record's offset. If dead letters lead
+ *       back through other topics, the node does the same for a record that is a dead letter already.
  *   <li>Without the permission {@code DescribeConfigs} on the Kafka cluster, a node only logs that an output or dead-letter topic is missing. It
  *       reports a failure when it has to write to that topic.
  *   <li>While Kafka does not respond, the metric {@code parvi_kafka_lag} keeps its last value.

@@ -20,14 +20,15 @@ import org.springframework.core.env.Environment;
  * <p><b>Settings.</b> A misspelled {@code PARVI_} variable is only logged, and a misspelled system property is ignored. Keys under {@code pekko}
  * cannot be set by environment variables or system properties.
  *
- * <p><b>Sign-in.</b> If {@code parvi.security.clients} is {@code signed-in}, and no sign-in method is configured under {@code parvi}, the properties
- * under {@code spring.security.oauth2.resourceserver.jwt} are the defaults of {@code parvi.security}:
+ * <p><b>Sign-in.</b> If {@code parvi.security.clients} or {@code operators} is {@code signed-in}, and no sign-in method is configured under
+ * {@code parvi}, the properties under {@code spring.security.oauth2.resourceserver.jwt} are the defaults of {@code parvi.security}:
  *
  * <ul>
  *   <li>{@code issuer-uri} and {@code audiences}, which are both required, set {@code issuer} and {@code audience}.
  *   <li>{@code jwk-set-uri}, {@code jws-algorithms} and {@code principal-claim-name} set {@code keys}, {@code algorithms} and {@code id-claim}.
  *   <li>{@code authorities-claim-name} sets {@code role-claims}. Without it, the scopes are the roles. Roles have no prefix.
- *   <li>{@code authorities-claim-delimiter}, or else a space, sets {@code role-delimiter}, unless the application sets {@code role-claims}.
+ *   <li>{@code authorities-claim-delimiter} sets {@code role-delimiter}, unless the application sets {@code role-claims}. With
+ *       {@code authorities-claim-name}, its default is a space.
  * </ul>
  *
  * <p>Parvi reads only these properties, and ignores the application's own {@code JwtDecoder} or converter. If {@code parvi.security.operators} is

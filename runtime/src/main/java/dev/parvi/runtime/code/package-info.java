@@ -14,9 +14,10 @@
  * code. In callbacks of futures and in the JDK's common pool, {@code ServiceLoader.load} finds the project's providers only if it gets
  * {@code getClass().getClassLoader()}.
  *
- * <p><b>Instances.</b> An instance that is {@link AutoCloseable} is closed at a stop, a reload or a failed start. Consumers first get five seconds to
- * finish their current events. A consumer's {@code name()} must not read fields, because it is also called when the consumer's settings are absent.
- * If an entity takes settings, it is refused if its event methods read instance fields, or static fields that the constructor sets.
+ * <p><b>Instances.</b> An instance that is {@link AutoCloseable} is closed at a stop, a reload or a failed start. Consumers first get up to 15
+ * seconds to finish their current events, or five seconds if the node ends after a failure. A consumer's {@code name()} must not read fields, because
+ * it is also called when the consumer's settings are absent. If an entity takes settings, it is refused if its event methods read instance fields, or
+ * static fields that the constructor sets.
  */
 @NullMarked
 package dev.parvi.runtime.code;
