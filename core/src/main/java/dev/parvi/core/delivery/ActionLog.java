@@ -29,15 +29,21 @@ import org.jspecify.annotations.Nullable;
  * grown since it was read, which fences deliveries that run at the same time. A delivery without actions does not read the log. Not thread-safe.
  */
 public final class ActionLog {
-    /** The key of an entry is the revision of its event. This suffix is added if the consumer got the state in place of the event. */
+    /**
+     * The key of an entry is the revision of its event. This suffix is added if the earlier events were removed, so that the consumer got the
+     * entity's state in place of the event.
+     */
     private static final String OF_START = "s";
 
-    /** Stores limit an append. */
+    /** The maximum number of actions in one entry, because stores limit the size of an append. */
     private static final int APPENDED_MAX = 1_000;
 
     private static final int APPENDED_RESULT_BYTES_MAX = 64 << 10;
 
-    /** The largest entry that a command carries. The command and the entry must fit into one message between nodes. */
+    /**
+     * A command can carry its entry to the receiver, which stores the entry with the outcome. This is the maximum size of such an entry, because the
+     * command and the entry must fit into one message between nodes.
+     */
     static final int CARRIED_BYTES_MAX = 16 << 10;
 
     private final WorkerHost host;
@@ -51,7 +57,7 @@ public final class ActionLog {
     /** The actions of other deliveries that this one has not repeated yet. */
     private final Set<PlannedStep> missing = new LinkedHashSet<>();
 
-    /** By name, oldest first. */
+    /** The recorded results by their name, each list with the oldest first. */
     private final Map<String, List<StepResult>> results = new HashMap<>();
 
     private final Set<PlannedStep> repeated = new HashSet<>();
@@ -73,8 +79,8 @@ public final class ActionLog {
     }
 
     /**
-     * Returns the form of this event's key: shortened, with a name, or neither. A step has no method, so its action stores this form in the method
-     * field.
+     * Returns the form of the key that steps pass to other systems for this event (see {@link EventKeys}): a digest, a key with the event's name, or
+     * an empty string for a key with its revision. A step has no method, so its action stores this form in the method field.
      */
     String formOfKey() {
         if (EventKeys.isShortened(context.key())) return StepRun.WITH_DIGEST;
@@ -96,8 +102,8 @@ public final class ActionLog {
 
     /**
      * Returns the <i>fence</i> that a purge appends: an entry without actions for the first event that remains. A delivery of a removed event may
-     * already have read the log, and the fence makes its next append fail. A consumer that lacks the removed events starts from the state at the
-     * first remaining event, so the entry has the key of such a start.
+     * already have read the log, and the fence makes its next append fail. A consumer that lacks the removed events gets the state in place of the
+     * first remaining event, so the key of the entry ends with {@link #OF_START}.
      *
      * @param place the place of the new entry if the log has had only fences so far, otherwise 0; see {@link #followsOnlyFences}
      */
@@ -173,8 +179,9 @@ public final class ActionLog {
     }
 
     /**
-     * Reads this event's entries. Unless the delivery is forced, fails if a purge may have removed them. They are complete if the log's first entry
-     * remains and is for this or an earlier event, or if the event still exists: a purge removes events before their entries.
+     * Reads this event's entries. Fails if a purge may have removed them, unless an operator has forced the delivery. The entries are known to be
+     * complete in two cases. In the first, the log still has its very first entry, and that entry is for this or an earlier event. In the second, the
+     * event still exists, because a purge removes events before their entries.
      */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
         var event = context.stored();
@@ -250,7 +257,10 @@ public final class ActionLog {
         return missing.contains(action);
     }
 
-    /** Returns whether the numbers in the keys of commands may differ from their order. */
+    /**
+     * Returns whether a forced delivery has added to the log. The commands for a receiver may then not be numbered in the order in which they are
+     * sent.
+     */
     boolean isRenumbered() {
         return isRenumbered;
     }

@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of one delivery until they have outcomes. If a command differs from what an earlier delivery has sent, the delivery ends before
- * that command takes effect. Commands for the same entity are numbered, and the number is part of the key. If the receiver finds that one command
- * differs, the later commands may have other numbers than before, and could take effect twice. The commands for one entity are therefore sent one
- * after the other. A step ({@link StepRun}) is recorded and compared like a command.
+ * that command takes effect. Commands for the same entity are numbered, and the number is part of the key. If changed code inserts a command, the
+ * later commands get other numbers than before, and could take effect twice. Only the receiver notices that the inserted command differs. So the
+ * commands for one entity are sent one after the other, each after the previous outcome. A step ({@link StepRun}) is recorded and compared like a
+ * command.
  *
  * <p>The methods of {@link DeliveryClient} are thread-safe. Only the worker calls the other methods.
  */
@@ -71,7 +72,10 @@ public final class CommandSender implements DeliveryClient {
     /** The failure with which the delivery ends as soon as its running steps have ended, or null. */
     private @Nullable RuntimeException failed;
 
-    /** @param earlierRejections by idempotency key, the rejections that are in the worker's position because their receivers have not stored them */
+    /**
+     * @param earlierRejections rejections from earlier deliveries that the worker's position keeps because the receivers have not stored them, by
+     *     idempotency key
+     */
     public CommandSender(
             WorkerHost host,
             EventConsumer<?> consumer,
@@ -216,8 +220,8 @@ public final class CommandSender implements DeliveryClient {
     }
 
     /**
-     * Queues the report of a rejection. The report says whether the consumer awaits anything, which is known only when the delivery ends.
-     * Thread-safe.
+     * Queues the report of a rejection until the delivery ends. The report says whether the consumer has called {@code await}, which is known only
+     * then. Thread-safe.
      */
     void onRejected(EntityCommand command, Rejection rejection) {
         reports.add(() -> host.observer().onRejected(command, rejection, context.hasAwaited()));
@@ -296,7 +300,7 @@ public final class CommandSender implements DeliveryClient {
         return plan.isComplete();
     }
 
-    /** Returns whether the consumer waits for nothing. */
+    /** Returns whether the delivery has no command, list, step or marker under way. */
     boolean isIdle() {
         return byReceiver.isEmpty() && arrived.isEmpty() && runs.isEmpty() && lists.isEmpty() && markers.isEmpty();
     }

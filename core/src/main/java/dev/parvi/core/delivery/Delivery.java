@@ -98,8 +98,9 @@ public final class Delivery {
     }
 
     /**
-     * Returns whether the delivery only waits, and so does not count against the worker's limit of deliveries. The first delivery for each slow
-     * receiver still counts. Otherwise a slow store would let the worker start more deliveries, and get even more work.
+     * Returns whether the delivery only waits, for example for an unavailable receiver, and so does not count against the worker's limit of
+     * deliveries. But a receiver may be slow because the store is overloaded, and starting more deliveries would add to that load. So for each slow
+     * receiver, the first delivery still counts.
      *
      * @param slowReceivers the slow receivers for which a delivery already counts; this method adds to the set
      */

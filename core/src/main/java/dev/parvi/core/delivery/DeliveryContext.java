@@ -46,8 +46,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of one delivery of an event, on a node, in the testkit and in the drill. Gives commands their keys, gathers the changes of timers, and
- * determines the end of the delivery. Thread-safe.
+ * The context of one delivery of an event, on a node and in tests. Gives commands their keys, gathers the changes of timers, and determines the end
+ * of the delivery. Thread-safe.
  */
 public final class DeliveryContext implements EventContext {
     /**
@@ -116,7 +116,7 @@ public final class DeliveryContext implements EventContext {
     public void deliver() throws Exception {
         try {
             var message = message();
-            // Scheduled commands may contain data of the deleted entity.
+            // The entity was deleted. Its scheduled commands may contain its data, so they are cancelled.
             if (message instanceof Tombstone) scheduled.cancelAll();
             deliverTo(consumer, message);
             close(null);
@@ -162,8 +162,8 @@ public final class DeliveryContext implements EventContext {
     private Message message() throws InvalidProtocolBufferException {
         var event = stored.event();
         var own = OwnEvents.kindOf(event);
-        // The events before a checkpoint are removed only after the consumers have handled the checkpoint. If they are
-        // already gone, this consumer is therefore new or was reset, and starts from the state.
+        // A checkpoint is an event with the whole state. The events before it are removed only after the consumers have
+        // handled it. If they are already gone, this consumer is therefore new or was reset, and starts from the state.
         startsFromState = event.hasCheckpoint() && !(own instanceof Expiry) && client.followsRemovedEvents();
 
         if (startsFromState) return EventsRemoved.getDefaultInstance();
@@ -188,7 +188,10 @@ public final class DeliveryContext implements EventContext {
         return Instant.ofEpochMilli(stored.event().getTimeMillis());
     }
 
-    /** A command stores its method with each event of the entity's own event type. Such an event without a method is therefore from an import. */
+    /**
+     * Each event that a command has persisted has the name of the command's method. So if one of the entity's declared events has no method, it comes
+     * from an import.
+     */
     @Override
     public boolean isImported() {
         var event = stored.event();
@@ -261,8 +264,8 @@ public final class DeliveryContext implements EventContext {
     }
 
     /**
-     * Runs the work, and fails the delivery if the work throws. The consumer could catch the exception and continue, but the next delivery would then
-     * take another path.
+     * Runs the work, and fails the delivery if the work throws, even if the consumer catches the exception. Otherwise the consumer could continue on
+     * a path that the next delivery, in which the work succeeds, does not take.
      */
     private <T> T failingWith(Supplier<T> work) {
         try {
@@ -427,9 +430,10 @@ public final class DeliveryContext implements EventContext {
     EntityCommand keyed(EntityCommand command, String derived, String place) {
         var own = KeySpelling.unquoted(command.idempotencyKey());
         var isOwn = !own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX);
-        // The receiver names its events after the cause key. Several events may share a key that the consumer has
-        // chosen, and any of them may send the command first. A cause key from the event would make the names depend on
-        // that order, so a command with a chosen key gets none.
+        // The receiver derives the names of its events from the cause key, which normally identifies the delivered
+        // event. But several delivered events may share a key that the consumer has chosen, and any of them may send
+        // the command first. The names would then depend on that order, so a command with a chosen key gets no cause
+        // key.
         var hasCause = EventKeys.isNamed(stored) && !place.isEmpty();
         var isNamedByProcess = consumer.type().isProcess() && command.causeKey().startsWith(stored.log() + "/");
         return command.withKey(isOwn ? command.idempotencyKey() : derived, false)
@@ -465,8 +469,8 @@ public final class DeliveryContext implements EventContext {
     }
 
     /**
-     * Declares that the consumer's actions are safe to repeat. A start from the state then takes effect even if the consumer has already had actions
-     * for the entity.
+     * Declares that the consumer's actions are safe to repeat. If the consumer gets the state in place of removed events, its new actions are
+     * normally dropped if it has already had actions for the entity. After this call, they take effect.
      */
     public void allowRepetition() {
         isRepeatable = true;

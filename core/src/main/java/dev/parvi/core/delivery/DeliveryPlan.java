@@ -34,14 +34,15 @@ final class DeliveryPlan {
         this.answers = answers;
     }
 
-    /** Returns whether the intent and the answers before it are recorded. */
+    /** Returns whether the log has the intent's action, and the answers to queries and lists that the consumer got before it. */
     boolean contains(Intent intent) {
         return answers.unstored(intent.answersBefore()).isEmpty() && actions.contains(intent.action());
     }
 
     /**
-     * Starts to record intents. A new action may be a replacement for a recorded action, so it must wait while a recorded action is not repeated or a
-     * reply is erased, unless the event is forced. Returns false if all intents must wait.
+     * Starts to record intents, and returns false if all of them must wait. A new action may be a changed version of a recorded action, and the work
+     * would then be done twice. So a new action waits until this delivery has repeated all recorded actions. It also waits if the consumer has missed
+     * a reply that was erased. Neither rule applies if an operator has forced the event.
      */
     boolean add(List<Intent> intents) {
         var mayAdd = mayAdd();

@@ -182,7 +182,7 @@ public final class DurableStep<T> {
         }
     }
 
-    /** A stored result may lack a primitive component that its record class has now. Reports each such component as advice. */
+    /** Reports a warning for each primitive component that the result's record class has, but the stored result lacks. */
     void advise(StepResult result, Consumer<String> onAdvice) {
         if (result.hasValue()) read(result, advice -> onAdvice.accept("the result of " + this + " " + advice));
     }

@@ -31,7 +31,8 @@ final class EntityCall {
     /**
      * What the calls of one delivery share.
      *
-     * @param earlierRejections by idempotency key, the rejections that are in the worker's position because their receivers have not stored them
+     * @param earlierRejections rejections from earlier deliveries that the worker's position keeps because the receivers have not stored them, by
+     *     idempotency key
      */
     record Scope(
             WorkerHost host,
@@ -41,7 +42,10 @@ final class EntityCall {
             DeliveryPlan plan,
             Map<String, RefusedCommand> earlierRejections) {}
 
-    /** A refusal arrives within this time. An attempt that takes longer to fail has probably waited in a queue, and counts as slow. */
+    /**
+     * An unavailable receiver refuses a command within this time. An attempt that takes longer to fail has probably waited in a queue, and counts as
+     * slow.
+     */
     private static final Duration REFUSAL_MAX = Duration.ofMillis(500);
 
     private final Scope scope;
@@ -68,8 +72,9 @@ final class EntityCall {
     private boolean isAnswerRecorded;
 
     /**
-     * Until this uptime, an attempt may carry the action to the receiver. Afterwards the sender stores the action first, because operators see a
-     * waiting command only when its action is stored.
+     * Until this uptime, an attempt may <i>carry</i> its action, which is its entry for the {@link ActionLog}: the receiver then stores the entry
+     * together with the outcome. Operators see a waiting command only when its action is stored, so after this uptime the sender stores the action
+     * first.
      */
     private long carriesUntil;
 
@@ -165,9 +170,10 @@ final class EntityCall {
     }
 
     /**
-     * Takes the result of an attempt that has carried its action. Returns false if the action must first be stored separately. After an attempt
-     * without an outcome, the next attempt carries the action again, because the earlier attempt may still be under way. A separate write of the
-     * action would make the receiver's append for that attempt fail, and the receiver would then restart.
+     * Takes the result of an attempt that has carried its action. Returns false if the action must first be stored separately.
+     *
+     * <p>An attempt without an outcome may still be under way in the receiver. If the sender stored the action separately meanwhile, the receiver's
+     * append would fail, and the receiver would restart. So after such an attempt, the next attempt carries the action again.
      */
     private boolean onCarried(CommandOutcome outcome) {
         isCarrying = false;
@@ -222,9 +228,9 @@ final class EntityCall {
             question = scope.answers.nameOf(command);
             var recorded = scope.answers.recorded(question);
             isAnswerRecorded = recorded != null;
-            // The answer was recorded before the receiver's type allowed removals, and a removal has erased its content
-            // since. The query is therefore asked again. The new answer may differ, so it must not lead to other
-            // actions.
+            // The log has an entry for the answer, but without content. The answer was recorded when the receiver's
+            // data could not be removed yet, and a later removal has erased it. The query is therefore asked again. The
+            // new answer may differ, so it must not lead to other actions.
             if (recorded != null && recorded.getResultCase() == StepResult.ResultCase.RESULT_NOT_SET) {
                 scope.plan.onExpired();
                 send(now);
@@ -318,8 +324,9 @@ final class EntityCall {
         var verdict = judged.join();
         if (command.method().isQuery()) askAgain(verdict);
         else if (verdict.wasHandled()) throw scope.plan.handledBefore();
-        // The verdict covers only this event. Several events may share a key that the consumer has chosen, so the
-        // removed outcome may belong to another event. The command may therefore have been executed.
+        // The verdict says only that no outcome was removed for this event. But several events may share a key that the
+        // consumer has chosen, so the outcome may have been removed with another event. The command may therefore have
+        // been executed.
         else if (!context.hasDerivedKey(command) && scope.actions.isMissing(action()) && !context.isForced())
             throw new Withheld(
                     "the key of " + describe() + " has expired, and an earlier delivery may have executed it");

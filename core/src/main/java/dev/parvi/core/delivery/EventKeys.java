@@ -11,8 +11,9 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * The keys by which other systems recognize an event. A key contains the event's <i>name</i>, which survives a restore: if the restore loses the
- * event and its command is repeated, the new event has the same name. For an event without a name, the key contains the revision instead.
+ * The keys by which other systems recognize an event. A key contains the event's <i>name</i>, an identifier that survives a restore from a backup: if
+ * the restore loses the event and its command is repeated, the new event has the same name. For an event without a name, the key contains the
+ * revision instead.
  *
  * <p>The idempotency keys of a consumer's commands always contain the revision, because the outcomes that are already stored have such keys. These
  * keys need not survive a restore: a restore that loses the event also loses the outcomes. A command passes the event's name on in its
@@ -42,7 +43,7 @@ public final class EventKeys {
         return !key.contains("/");
     }
 
-    /** Returns the full key, from which cause keys and the keys of webhooks follow. */
+    /** Returns the full key, which is never shortened to a digest. Cause keys and the keys of webhooks are derived from it. */
     public static String of(String consumer, Logs.Entry event) {
         if (!isNamed(event))
             return Origin.ofEvent(consumer, event.shownRevision(), event.log()).name();

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
- * Lets the workers of a node share the events that hints carry, and the reads that follow a hint. The hinted event was acknowledged before any of
- * these reads began, so a read has the same result whenever it runs, and the result can be cached. Thread-safe.
+ * Caches events for the workers of a node. A <i>hint</i> notifies the workers that an event was stored, and may carry the event itself. Otherwise
+ * each worker reads the event from the store. The event was acknowledged before its hint was sent, so these reads have the same result whenever they
+ * run, and the workers can share that result. Thread-safe.
  */
 public final class HintedReads {
     private static final int EVENTS_MAX = 100;

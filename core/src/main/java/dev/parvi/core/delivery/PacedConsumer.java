@@ -5,6 +5,8 @@ public interface PacedConsumer {
     /** Returns the number of deliveries that all workers together may run. Each worker may still run at least one delivery. */
     int deliveriesMax();
 
-    /** Returns why no delivery may start at the moment, or an empty string. The text continues a sentence that begins with the name of the worker. */
+    /**
+     * Returns why no delivery may start at the moment, or an empty string. The text is logged after the name of the worker, so it begins with a verb.
+     */
     String pause();
 }

@@ -103,8 +103,8 @@ public final class PastStates {
     }
 
     /**
-     * Blocks until the read has ended. The waiting thread then continues with code of a consumer, and the host decides when such code runs. A task of
-     * the host therefore releases the thread.
+     * Blocks until the read has ended. The thread then continues with code of a consumer, and the host must control when such code runs. So the
+     * thread is woken by a task of the host, not directly by the read.
      */
     private <T> T await(CompletableFuture<T> read) {
         return Failures.await(read.whenCompleteAsync((result, failure) -> {}, host::run));

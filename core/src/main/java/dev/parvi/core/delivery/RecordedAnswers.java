@@ -13,9 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the queries and lists of one delivery. An answer is recorded before anything that may depend on it takes effect. It is not recorded
- * earlier, because later deliveries get the recorded answer. With an earlier record, a consumer that throws until another entity is ready would never
- * see that entity change. Only {@link #count} is thread-safe.
+ * The answers to the queries and lists of one delivery. Later deliveries of the event get the recorded answers instead of asking again. Only
+ * {@link #count} is thread-safe.
+ *
+ * <p>An answer is recorded as late as possible: just before anything that may depend on it takes effect. Suppose that a consumer queries another
+ * entity, and throws until that entity is ready. If the answer were recorded at once, each retry would get the same answer, and the consumer would
+ * never succeed.
  */
 final class RecordedAnswers {
     private final ActionLog actions;

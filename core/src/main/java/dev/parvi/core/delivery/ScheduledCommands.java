@@ -47,14 +47,14 @@ final class ScheduledCommands {
     private final String trace;
 
     /**
-     * The revision for keys and names. Unlike the stored revision, it is not used again after a restore, so the keys differ from the keys of lost
-     * events.
+     * The revision that clients see, which is used for keys and names. After a restore from a backup, new events reuse the stored revisions of lost
+     * events, but not their shown revisions. So their keys differ from the keys of the lost events.
      */
     private final long shownRevision;
 
     private final Keys keys;
 
-    /** By the stored name of the timer. Null cancels it. */
+    /** The new command of each changed timer, by the stored name of the timer. A null value cancels the timer. */
     private final Map<String, @Nullable Scheduled> changes = new LinkedHashMap<>();
 
     private final Map<String, Integer> unnamed = new HashMap<>();
@@ -218,7 +218,8 @@ final class ScheduledCommands {
         var command = scheduled.command;
         if (command.method().isQuery())
             throw new IllegalArgumentException(command.method().name() + " is a query, which cannot be scheduled");
-        // An invalid command fails in the consumer's code, not when the timers are stored.
+        // Validates the command here, so that an invalid command fails in the consumer's code and not when the timers
+        // are stored.
         var unused = keyed(name, scheduled);
         put(name, scheduled);
         return CompletableFuture.completedFuture(new NotServing(
@@ -233,8 +234,10 @@ final class ScheduledCommands {
 
     /**
      * Returns the command with its key. The key contains the entity's id and the timer's name, and both may contain any character. The key therefore
-     * also contains the length of the name, which shows where the id ends. An event may replace a recurring command just as it is due, and only one
-     * of the two commands may take effect for that time. The key of a recurring command therefore has no revision, so that both get the same key.
+     * also contains the length of the name, which shows where the id ends.
+     *
+     * <p>An event may replace a recurring command just as it is due, and only one of the two commands may take effect for that time. The key of a
+     * recurring command therefore has no revision, so that both get the same key.
      */
     private EntityCommand keyed(String name, Scheduled scheduled) {
         if (scheduled.times != null) return keys.keyed(scheduled.command, keyOf(consumer, 0, entity, name), "");

@@ -29,8 +29,8 @@ final class StepRun {
 
     /**
      * A step has no method, so its action uses that field for the form of its key. This value means that the key contains the name of the event. If
-     * an earlier delivery has recorded the step without this value, it has passed another key to the other system. The recorded step then counts as a
-     * different step, so that the event is held.
+     * an earlier delivery has recorded the step without this value, that delivery has passed another key to the other system. The recorded step then
+     * counts as a different step, so that the event is held.
      */
     static final String WITH_NAME = "named";
 

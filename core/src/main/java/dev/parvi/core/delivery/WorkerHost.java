@@ -73,22 +73,27 @@ public interface WorkerHost {
     }
 
     /**
-     * Returns whether the receivers of the {@link #client} support {@link EntityCommand#step}: each either stores the step or refuses the command,
-     * and none ignores the step.
+     * Returns whether a command may carry its entry for the {@link ActionLog} in {@link EntityCommand#step}. That requires that each receiver of the
+     * {@link #client} either stores the entry or refuses the command, and never ignores the entry.
      */
     default boolean carriesActions() {
         return false;
     }
 
-    /** Returns whether the worker of a quarter begins a {@code Division} when it reads its position. */
+    /** Returns whether a worker that reads a quarter of the feed replaces itself with four workers when it starts. See {@code Division}. */
     default boolean divides() {
         return false;
     }
 
-    /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
+    /**
+     * Reports that a {@code Division} has replaced this worker with four others. The worker has nothing left to do, and ends. Called on any thread.
+     */
     default void onReplaced() {}
 
-    /** Most events change no alarm. Returns how long the worker for alarms may wait before it stores a position that only passes such events. */
+    /**
+     * Returns how long the worker for alarms may delay storing its position if no alarm has changed. Most events change no alarm, so the delay saves
+     * writes.
+     */
     default Duration alarmPositionLag() {
         return Duration.ofSeconds(5);
     }

@@ -29,7 +29,10 @@ public interface WorkerLoop {
     /** Ends the work after what is under way. Call {@link #advance} until {@link #hasEnded}. */
     void stop();
 
-    /** Returns whether the next worker may begin: this worker stores no further position, although deliveries that it has given up may still run. */
+    /**
+     * Returns whether this worker will store no further position, so that the next worker may begin. Deliveries that this worker has given up may
+     * still run.
+     */
     default boolean hasLeftPosition() {
         return hasEnded();
     }

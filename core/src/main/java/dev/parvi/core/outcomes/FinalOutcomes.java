@@ -103,8 +103,8 @@ final class FinalOutcomes<P> {
     }
 
     /**
-     * Returns whether the cached log may be stale, because a removal may have replaced its last entry. A removal does that in two cases: after an
-     * erasure or expiry of the entity, and when the entry is old.
+     * Returns whether the cached log may be stale, because the removal of old data may have replaced its last entry. That happens in two cases: after
+     * an erasure or expiry of the entity, and when the entry is old.
      */
     private boolean mayHaveChanged() {
         var window = pipeline.version().entity().type().retention().window();
@@ -119,14 +119,18 @@ final class FinalOutcomes<P> {
         else sequencer.whenStored(this::lookUp);
     }
 
-    /** Appends the events of an open intent. Returns false if this release cannot apply them. */
+    /**
+     * Appends the events of an open intent, which are events that an owner has stored in the outcome log but not yet in the entity. Returns false if
+     * this release cannot apply them.
+     */
     private boolean settle(OutcomeLog read) {
         log = read;
         var intent = read.last().getEventsList();
         var before = pipeline.version();
         if (intent.isEmpty() || read.last().getRevision() != before.revision()) return true;
-        // An intent of an earlier generation is from before a restore, and is void. Its owner cannot append any more.
-        // Also, other events may have taken its revisions before the restore lost them.
+        // Each restore from a backup begins a new generation, so an intent of an earlier generation is from before a
+        // restore. It is void: the owner that stored it cannot append any more, and other events may have taken its
+        // revisions before the restore lost them.
         if (intent.get(0).getGeneration() < pipeline.nextGeneration()) return true;
         try {
             for (var event : intent) pipeline.replay(event, pipeline.revision() + 1);
@@ -146,7 +150,7 @@ final class FinalOutcomes<P> {
 
     /**
      * Refuses each waiting attempt whose deadline has passed, if a later attempt with the same key waits too. Otherwise such attempts would fill the
-     * queue, and the action that they carry may be outdated.
+     * queue, and the sender's record that they carry may be outdated.
      */
     private void refuseReplaced() {
         var later = new HashSet<String>();
@@ -291,7 +295,9 @@ final class FinalOutcomes<P> {
         /** The keys that have got an outcome in this round. Further attempts with such a key find the outcome in the next round. */
         private final Set<String> keys = new HashSet<>();
 
-        /** The actions that the decided commands have carried, by the name of their log. */
+        /**
+         * The records that the decided commands carry for the action logs of their senders, by the name of the log. They are stored with the round.
+         */
         private final Map<String, LogAppend> actions = new LinkedHashMap<>(2);
 
         private long bytes;
@@ -325,8 +331,9 @@ final class FinalOutcomes<P> {
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
-            // A deleted entity stays deleted, so the outcome of a webhook need not be stored. Webhooks come from
-            // clients, and if clients could add to the log after the deletion, they could interrupt each purge.
+            // A deleted entity stays deleted, so a repeated webhook gets the same outcome even if none is stored.
+            // Storing it would do harm: any client can send webhooks, and each new entry in the log could interrupt the
+            // purge of the entity.
             if (!pipeline.isDeleted() || !command.origin().isWebhook()) {
                 outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
                 keys.add(command.idempotencyKey());
@@ -338,14 +345,17 @@ final class FinalOutcomes<P> {
         }
 
         /**
-         * Appends the decisions of the round to the log. Returns an empty result if this owner is outdated. To detect that, the head of the entity is
-         * read first. A round that has only events skips the read, because the append of the events is fenced if the owner is outdated. But if the
-         * last entry of the log has a later revision than this owner, the head is read anyway. That entry may be an open intent, and an outdated
-         * owner must not append after it.
+         * Appends the decisions of the round to the outcome log. Returns an empty result if this owner is outdated, which it detects by first reading
+         * the stored revision of the entity.
+         *
+         * <p>A round that has only events normally skips that read, because the store refuses the events of an outdated owner anyway. The exception
+         * is a log whose last entry has a later revision than this owner. That entry may be an open intent, and an outdated owner must not append
+         * after it.
          */
         CompletableFuture<Optional<OutcomeLog>> storeInLog() {
-            // A purge may have moved outcomes during the look-up, so that the look-up has missed them. An append would
-            // be fenced in that case. This round appends nothing, so it compares the head of the log instead.
+            // A purge may have moved outcomes during the look-up, so that the look-up has missed them. Normally the
+            // append to the log would then fail. This round appends nothing, so it checks instead that the log is
+            // unchanged.
             if (outcomes.isEmpty() && events.isEmpty()) return read.ifUnchanged();
             var revision = before.revision();
             // If the events are too large for one append, their intent would stay open forever, so it is not stored. A

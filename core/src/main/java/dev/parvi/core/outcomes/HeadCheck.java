@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Holds answers back until a read of the store has shown that the entity lacks no event. One read runs at a time. It confirms only the answers
- * that were decided before it began.
+ * Holds answers back until a read of the stored revision (the head) has shown that this copy of the entity has all stored events. One read runs at a
+ * time. It confirms only the answers that were decided before it began.
  */
 final class HeadCheck<P> {
     private final Sequencer<P> sequencer;

@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides for one node which entities are {@linkplain Sequencer#presumeNew presumed to be new}, and so are not read. Thread-safe.
+ * Decides for one node which entities are {@linkplain Sequencer#presumeNew presumed to be new}, and so are not read from the store before their first
+ * command. Thread-safe.
  *
- * <p>A wrong presumption costs a fenced append and a retry. After a wrong presumption, all processes of that type are read from the store for a
- * while. That lets the retry succeed, and keeps a client that repeats many old requests from slowing down the writes of others.
+ * <p>If such a process already exists, the store refuses the append of its start, and the command is retried. After such a wrong presumption, all
+ * processes of that type are read from the store for a while. That lets the retry succeed, and keeps a client that repeats many old requests from
+ * slowing down the writes of others.
  */
 public final class NewProcesses {
     /** The failure that stops a presumed new entity if the append of its start is fenced, or if its first command is not a start. */

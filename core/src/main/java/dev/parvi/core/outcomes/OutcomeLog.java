@@ -32,9 +32,11 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
     }
 
     /**
-     * Returns the outcome of an earlier attempt, if that outcome has no events or its events were purged. A consumer may choose the same key for
-     * several of its events. A rejection is then found only by a command with the same origin, which is the event that caused the command. An
-     * accepted command counts for all these events, so its outcome is stored here without an origin.
+     * Returns the outcome of an earlier attempt, if that outcome has no events or its events were purged.
+     *
+     * <p>The <i>origin</i> of a command is the event that caused it. A consumer may choose the same key for commands with different origins. A
+     * rejection applies only to the command with the same origin. An acceptance applies to all commands with the key, so its outcome is stored here
+     * without an origin.
      */
     CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
         if (!last.getHasOutcomes()) return CompletableFuture.completedFuture(Optional.empty());

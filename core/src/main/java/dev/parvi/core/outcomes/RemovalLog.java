@@ -20,9 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The log of what remains of one entity's removed outcomes, as it was when it was read. It has the latest time of the removed keys. For each outcome
- * that was erased before it expired, it also has a copy without the content. A removal appends to this log before it removes outcomes. A look-up
- * therefore reads this log last, after it has found no outcome elsewhere.
+ * The log of what remains after outcomes of one entity's commands were removed, as it was when it was read. It lets the entity recognize a late retry
+ * of such a command.
+ *
+ * <p>An idempotency key can have a time. The log stores the latest time of any removed key, and an unknown key up to that time counts as expired. For
+ * each outcome that was erased before it expired, the log also has a copy without the content. A removal appends to this log before it removes
+ * outcomes. A look-up therefore reads this log last, after it has found no outcome elsewhere.
  *
  * @param last the entry at the head
  */
@@ -95,7 +98,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
     /**
      * Describes the copy that a sender looks for. If several copies have the key, the copy with the sender's origin is preferred.
      *
-     * @param shares whether the copy of a command that had events also applies to this sender
+     * @param shares whether the copy for an accepted command with events applies to this sender, even if the copy has another origin
      */
     record Wanted(String key, Origin origin, Predicate<OutcomeRecord> shares) {
         CompletableFuture<Optional<OutcomeRecord>> findIn(Logs logs, String name, long head) {

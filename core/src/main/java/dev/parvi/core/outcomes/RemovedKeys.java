@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Keeps digests of the removed keys of an entity that the {@link RemovalLog} cannot recognize. That log recognizes a removed key by its time, which
- * does not work for a key without a time or for a key that a consumer or connector has chosen. The digests of such keys must never expire. A log can
- * be shortened only from its start, so the digests need a log of their own. A removal appends to this log before it removes outcomes, and a look-up
- * reads it after it has found no outcome elsewhere.
+ * does not work for a key without a time or for a key that a consumer or connector has chosen. The digests of such keys must never expire. But a log
+ * can be shortened only from its start, so they cannot share a log with entries that expire, and have a log of their own. A removal appends to this
+ * log before it removes outcomes, and a look-up reads it after it has found no outcome elsewhere.
  */
 public final class RemovedKeys {
     private RemovedKeys() {}

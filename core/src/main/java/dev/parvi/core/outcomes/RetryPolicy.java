@@ -39,9 +39,9 @@ public final class RetryPolicy {
                     // A receiver that lacks the method runs an older release, which is being replaced.
                     case UNIMPLEMENTED -> Verdict.RETRY;
                     case KEY_REUSED, QUARANTINED -> Verdict.FAILED;
-                    // A connector cannot hold a record for a retry, and reports it as a dead letter. A dead letter must
-                    // not take effect later, so the failure is final. Other senders, including webhooks, can retry
-                    // later.
+                    // A connector cannot set a record aside for a later retry, and reports it as a dead letter. A dead
+                    // letter must not take effect later, so the failure is final. Other senders, including webhooks,
+                    // can retry later.
                     case ENTITY_FAILED ->
                         command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
                     // A request that is too long to be sent between nodes has not reached the receiver. The receiver

@@ -53,7 +53,7 @@ public final class Sequencer<P> {
     private @Nullable FinalOutcomes<P> finalOutcomes;
     private long stored;
 
-    /** The revision at the recovery, if a late append of a removed owner may still arrive after that revision; otherwise -1. */
+    /** The revision at which this copy was loaded, if a node that was removed from the cluster may still have an append under way; otherwise -1. */
     private long unfenced = -1;
 
     private boolean isPresumedNew;
@@ -70,8 +70,9 @@ public final class Sequencer<P> {
         if (isUnconfirmed() && pipeline.revision() == 0) start(pending);
         else if (OwnEvents.isCommand(command)
                 && command.expectedRevision() > pipeline.version().shownRevision()) {
-            // Parvi has read the expected revision from the store, so this copy lacks events. An idle entity gets no
-            // other command whose fenced append would reveal that, so the copy stops now.
+            // For its own commands, Parvi reads the expected revision from the store. That revision is higher than this
+            // copy's, so this copy lacks events. A failed append would normally reveal that, but an idle entity may
+            // never append again. So the copy stops here.
             owner.refuse(pending, BEHIND);
             owner.fail(BEHIND);
         } else if (command.hasFinalOutcome()) finalOutcomes().submit(pending);
@@ -92,8 +93,9 @@ public final class Sequencer<P> {
     }
 
     /**
-     * Records that an append of a removed owner may still arrive after the recovery. Readers of the store would then see events that this copy lacks.
-     * So until this copy has appended, each answer without events waits for a read of the head.
+     * Records that the previous owner was removed from the cluster, and that one of its appends may still arrive in the store. Readers of the store
+     * would then see events that this copy lacks. So until this copy has appended, each answer without events waits for a read of the stored
+     * revision.
      */
     public void expectLateAppend() {
         unfenced = pipeline.revision();
@@ -101,7 +103,8 @@ public final class Sequencer<P> {
 
     /**
      * Records that the recovery has skipped the store, on the presumption that the entity is new. The first command must start a process, or the
-     * owner fails. If the entity already has events, the append of that start is fenced. No answer and no turn of the process precedes that append.
+     * owner fails. If the entity already has events, the store refuses the append of that start. That is safe, because the process neither answers
+     * nor runs before that append is stored.
      */
     public void presumeNew() {
         isPresumedNew = true;

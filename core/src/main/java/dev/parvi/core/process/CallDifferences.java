@@ -31,9 +31,10 @@ final class CallDifferences {
     }
 
     /**
-     * Returns a warning if the code may lack a compensation before a call that was stored without {@code registered}. Such a call has only the total
-     * of compensations. If that total has grown since the previous call, the code probably registered a compensation between the two calls. But a
-     * release that was deployed between them may have added a compensation before both instead, so the growth is no proof.
+     * Returns a warning if the code may have lost a compensation before the recorded call. A call that was stored without the field
+     * {@code registered} has only the total of compensations so far. If that total has grown since the previous call, the code probably registered a
+     * compensation between the two calls. But a release that was deployed between the two calls may have added a compensation before both instead.
+     * The growth is therefore no proof, and gives only a warning.
      */
     static Optional<String> doubt(List<ProcessCall> calls, ProcessCall recorded, ProcessCall.Builder asked) {
         if (recorded.getKind() == ProcessCall.Kind.MARKER) return Optional.empty();

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Compares the calls of a turn with the recorded ones. Decides for each whether it is replayed, takes effect, or stops the function. Not thread-safe.
  *
  * <p>Its state has three independent parts: the {@link Stage} of the turn, the {@link Code} that runs, and the {@link Order} of its calls. Together
- * with the stored state, they give the {@link Mode}, which says what a call may do. A violation of these invariants holds the process:
+ * with the stored state, they give the {@link Mode}, which says what a call may do. A violation of the following invariants is a bug in Parvi, and
+ * holds the process:
  *
  * <ol>
  *   <li>A new effect begins only in the mode {@code LIVE}, and only after all recorded calls, unless an operator has forced the code.
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class CallJournal {
-    /** A record must fit into a message between nodes, and into an append. */
+    /** The maximum size of a stored value, such as a reply. Its record must fit into a message between nodes, and into one append to the store. */
     static final int VALUE_BYTES_MAX = 448 << 10;
 
     private static final int CALLS_MAX = 10_000;
@@ -73,7 +74,7 @@ final class CallJournal {
     private final ProcessRecord.Builder unstored = ProcessRecord.newBuilder();
     private final ProcessWrite.Builder next = ProcessWrite.newBuilder().setNextTurn(true);
 
-    /** The places of the calls from which a rejection or the failure of a step has come. */
+    /** For each rejection or step failure that was thrown to the function, the places (journal indexes) of the calls that caused it. */
     private final Map<Throwable, List<Integer>> sources = new IdentityHashMap<>(2);
 
     private final Map<String, Boolean> markers = new HashMap<>();
@@ -100,7 +101,10 @@ final class CallJournal {
     /** How far the turn has got. It only moves forward, and may skip stages. */
     private enum Stage {
         FUNCTION,
-        /** {@code isAfter} has assumed that an earlier turn went on to a wait that was then cancelled. The function must therefore not complete. */
+        /**
+         * The function still runs, but {@code isAfter} has assumed that an earlier turn reached a later wait, and was cancelled there. The function
+         * must therefore not complete, even if it returns.
+         */
         FUNCTION_BEFORE_CANCELLED_WAIT,
         /** The function has failed. */
         COMPENSATIONS,
@@ -112,11 +116,11 @@ final class CallJournal {
 
     /** What the running code may do with a call that has no recorded outcome. */
     private enum Mode {
-        /** It completes open calls, and begins new ones. */
+        /** The code completes open calls, and begins new calls. */
         LIVE,
-        /** It completes open calls, and ends before a new one. */
+        /** The code completes open calls, and is stopped before its first new call. */
         CANCELLED,
-        /** It has failed in an earlier turn or was abandoned, and only repeats its recorded calls. */
+        /** The code has failed in an earlier turn, or an operator has abandoned it. It only repeats its recorded calls. */
         CLOSED
     }
 
@@ -124,8 +128,8 @@ final class CallJournal {
      * The code that runs.
      *
      * @param part 0 for the function, and from 1 on for the compensations
-     * @param undoOf the place of the call whose undo the function runs
-     * @param undoesChild whether that is the undo of a child, which has the rules and the keys of a compensation
+     * @param undoOf if the function is running the undo of a call, the place of that call
+     * @param undoesChild whether the function is undoing a child process. Such an undo has the rules and the keys of a compensation
      */
     private record Code(int part, OptionalInt undoOf, boolean undoesChild) {
         static final Code FUNCTION = ofPart(0);
@@ -141,7 +145,10 @@ final class CallJournal {
 
         record Fixed() implements Order {}
 
-        /** The calls of {@code all}, or the visits of a fan-out, may have any order. They share the position at which the group has begun. */
+        /**
+         * The calls of {@code all}, or the visits of a fan-out, may have any order. All of them are recorded with the same {@code position}: the
+         * numbers of compensations at the start of the group.
+         */
         record Group(Compensations.Position position, boolean areVisits) implements Order {}
     }
 
@@ -210,7 +217,7 @@ final class CallJournal {
         return isCancelled() && !isVisiting() ? Mode.CANCELLED : Mode.LIVE;
     }
 
-    /** Returns a call of the current part, as it would be recorded. */
+    /** Builds the record for a call that the running code makes, without adding the record to the journal. */
     ProcessCall.Builder call(Kind kind, String name) {
         var call = Calls.of(kind, name).setCompensates(part() > 0);
         if (ProcessEngine.of(state).isEarlier()) return call;
@@ -229,13 +236,16 @@ final class CallJournal {
         return order instanceof Order.Group group && group.areVisits;
     }
 
-    /** Returns the recorded call that the code repeats, which may be open, or null. Throws if the code differs. */
+    /**
+     * Returns the record of a call that the code repeats, or null if the call is new. The record may still be open, without an outcome. Throws if the
+     * code differs from the journal.
+     */
     @Nullable
     ProcessCall repeat(ProcessCall.Builder asked) {
         var call = list().find(asked.build());
         if (call == null) return null;
-        // In an abandoned part, later turns accept the calls in any order. This turn must do the same. Otherwise it
-        // would stop earlier than those turns, and register fewer compensations.
+        // After an operator has abandoned a part, later turns accept its calls in any order. This turn must do the
+        // same. Otherwise it would stop earlier than those turns, and register fewer compensations.
         if (!start.wasForced() && !isAbandoned() && ProcessEngine.of(state).hasJournal() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
@@ -255,7 +265,8 @@ final class CallJournal {
         if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest())) {
             var change = ChangedWaits.describe(recorded, asked);
             if (!guard.uncatchable(() -> changedWaits.isSame(recorded, asked))) return change + MAY_BE_OTHER_WAIT;
-            // A rehearsal cancels the current wait, so a cancelled call here may be a wait that is still under way.
+            // A rehearsal (a replay without effects) treats the current wait as cancelled. So a cancelled call here may
+            // be a wait that is still under way.
             if (effects.isRehearsal() && recorded.getCancelled())
                 start.host().observer().onAdvice(change + "; waits that have begun keep their deadlines");
         }
@@ -291,8 +302,9 @@ final class CallJournal {
     }
 
     /**
-     * Throws unless a new query or list may be read. Forced code may need a new query to reach the recorded calls and register their compensations,
-     * so it may read even after a cancellation.
+     * Throws unless a new query or list may be read. A cancelled function normally begins no new call, but there are two exceptions for reads. Code
+     * that an operator has forced may need a new query to reach the recorded calls and register their compensations. {@link Cancellation#allowsReads}
+     * is the other exception.
      */
     void beginRead(ProcessCall.Builder call) {
         begin(call, mode() == Mode.CANCELLED && (lacksCallsOfFunction() || Cancellation.allowsReads(state)));
@@ -367,7 +379,6 @@ final class CallJournal {
         return within(new Code(part(), OptionalInt.of(place), code.undoesChild), undo);
     }
 
-    /** Runs the undo of a child. */
     boolean undoChild(BooleanSupplier undo) {
         return within(new Code(part(), code.undoOf, part() == 0), undo);
     }
@@ -387,17 +398,21 @@ final class CallJournal {
         return state.getInterventionsList().stream().anyMatch(each -> each.hasPart() && each.getPart() == part());
     }
 
-    /** Returns whether an earlier turn, perhaps with other code, may have passed the place that the function has reached. */
+    /** Returns whether an earlier turn, perhaps with other code, may already have passed the point that the function has reached. */
     private boolean isReplaying() {
         if (calls.firstUnmet() != null || mode() == Mode.CLOSED || state.hasWait()) return true;
-        // The earlier form does not record a cancelled wait. An earlier turn may have passed this place and reached
-        // such a wait without leaving a call, so the function counts as replaying.
+        // A process that has begun without a journal may not have recorded a wait that was cancelled. An earlier turn
+        // may therefore have passed this point and reached such a wait without leaving a call. So the function counts
+        // as replaying.
         var assumesWait = isCancelled() && ProcessEngine.ofKeys(state).isEarlier();
         if (assumesWait && stage == Stage.FUNCTION) moveTo(Stage.FUNCTION_BEFORE_CANCELLED_WAIT);
         return assumesWait;
     }
 
-    /** Implements {@code process.isAfter}. Returns false if the process has passed this place without the marker. Otherwise it records the marker. */
+    /**
+     * Implements {@code process.isAfter}. Returns false if an earlier turn has passed this point of the code without recording the marker. Otherwise
+     * records the marker, and returns true.
+     */
     boolean isAfter(String change) {
         return isAfter(Kind.MARKER, change, false);
     }
@@ -434,14 +449,14 @@ final class CallJournal {
                         : what.isEmpty() ? "it leaves out " + recorded : "it has " + what + " instead of " + recorded);
     }
 
-    /** Adds a call before its effect. */
+    /** Adds a call that has no outcome yet, before its effect begins. */
     ProcessCall open(ProcessCall.Builder call) {
         if (call.getKind() == Kind.STEP || call.getKind() == Kind.FAN_OUT) requireLive();
         onMade(list().all().size(), call);
         return list().add(call.setTimeMillis(start.millis()));
     }
 
-    /** Checks the invariant for a new effect. */
+    /** Checks invariant 1 of the class comment before a new effect begins. */
     void requireLive() {
         require(mode() == Mode.LIVE && !effects.isRehearsal(), "an effect begins in code that is stopped");
         require(start.isForced() || list().firstUnmet() == null, "an effect begins before a recorded call");
@@ -472,8 +487,8 @@ final class CallJournal {
     }
 
     /**
-     * Stores the changes so far. Returns the position of their last event in the log of the process, or 0 in the earlier form, which stores nothing
-     * here.
+     * Stores the changes so far. Returns the position of their last event in the log of the process, or 0 for a turn without a journal, which stores
+     * its calls only at its end.
      */
     long store(ProcessRecord.Builder further) {
         guard.requireRunning();
@@ -501,8 +516,9 @@ final class CallJournal {
         require(stage != Stage.OVER, "a write follows the end of the turn");
         require(!write.hasEnd() && !write.hasRun() || stage == Stage.SETTLEMENT, "a run ends without its settlement");
         var endsTurn = write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET;
-        // A force ends with the turn, or with a hold whose reason is not CODE_DIFFERS. The next attempt is not forced,
-        // and would be held for the calls that the code has left out. So those calls become optional now.
+        // An operator's force lasts only until the turn ends, or until the process is held for another reason than
+        // CODE_DIFFERS. The next attempt is not forced, and would be held for the recorded calls that the code has left
+        // out. So those calls are made optional here.
         if (endsTurn
                 || write.getRecord().hasHold() && write.getRecord().getHold().getReason() != HoldReason.CODE_DIFFERS)
             excuseIfForced();
@@ -528,7 +544,10 @@ final class CallJournal {
         visits.excuse(call -> true);
     }
 
-    /** Makes the last changes to the calls of a run, so that they can be marked. */
+    /**
+     * Begins the last stage of a run, in which the calls with unsettled effects are marked. Calls that forced code has left out become optional
+     * first.
+     */
     void beginSettlement() {
         moveTo(Stage.SETTLEMENT);
         excuseIfForced();
@@ -580,7 +599,7 @@ final class CallJournal {
         return guard.stop(Stop.Kind.TURN, null);
     }
 
-    /** Ends the run like a return, and lets the function begin again. */
+    /** Ends the run as if the function had returned, and lets the function begin again with a new request. */
     Stop continueWith(ProcessCall run) {
         if (isCompensating())
             throw guard.misuse(
@@ -601,7 +620,7 @@ final class CallJournal {
         return guard.stop(Stop.Kind.PART, null);
     }
 
-    /** Returns a recorded message, or holds the process if this release would misread it. */
+    /** Parses the message that is recorded with a call. Holds the process if the message type has changed so that this release would misread it. */
     <M extends Message> M read(M prototype, ProcessCall call) {
         var fault = StoredShape.faultOf(call.getShape(), prototype.getDescriptorForType());
         try {
@@ -625,8 +644,8 @@ final class CallJournal {
     }
 
     /**
-     * Returns the visits of an open fan-out that forced code has not reached. The code may still reach that fan-out, and must then send the commands
-     * of these visits with the same keys.
+     * Returns the recorded visits that must be kept for later. Forced code may not have reached an unfinished fan-out of the journal yet. If it
+     * reaches that fan-out later, it must send the commands of the recorded visits with the same keys.
      */
     List<ProcessCall> postponedVisits() {
         return start.wasForced() && calls.outstanding().anyMatch(ProcessCall::hasFanOut)
@@ -678,8 +697,9 @@ final class CallJournal {
         if (failure.getCompensations() != now.getCompensations() && !start.isForced() && !isAbandoned())
             throw guard.differ("the function ends with " + now.getCompensations() + " compensations instead of "
                     + failure.getCompensations());
-        // The time of the failure would advance process.now(). Compensations that have begun in the earlier form have
-        // not seen that time, so it is left out for them.
+        // The time of the failure advances process.now() for the compensations. Compensations that have begun without a
+        // journal have run without that advance, and their replay must see the same time. So the time is left out for
+        // them.
         if (ProcessEngine.of(state).isEarlier() || !state.hasFailure() && missing != null && missing.getCompensates())
             failure.clearTimeMillis();
         if (now.getCompensations() < failure.getCompensations())
@@ -705,9 +725,9 @@ final class CallJournal {
     }
 
     /**
-     * Accepts that an abandoned part lacks recorded calls, but only if the hold that the operator has abandoned already reported missing calls.
-     * Otherwise the process is held again: a part is identified only by its number, and after a release that number could belong to another
-     * compensation.
+     * Accepts that the code of an abandoned part has not repeated all its recorded calls. A part is identified only by its number, and after a
+     * release that number could belong to another compensation. Missing calls are therefore accepted only if they were already reported when the
+     * operator abandoned the part. Otherwise the process is held again.
      */
     void excusePart() {
         if (lacksCalls()
@@ -725,7 +745,9 @@ final class CallJournal {
         return part() == 0 ? !call.getCompensates() : call.getPart() <= part() || !compensations.hasNext();
     }
 
-    /** Notes from which calls a failure has come, and returns the failure. If it ends a compensation, an operator can try these calls again. */
+    /**
+     * Notes from which calls a failure has come, and returns the failure. If the failure ends a compensation, an operator can try these calls again.
+     */
     <T extends Throwable> T blame(T failure, List<Integer> places) {
         if (!isVisiting())
             sources.computeIfAbsent(failure, first -> new ArrayList<>()).addAll(places);

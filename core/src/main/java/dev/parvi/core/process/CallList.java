@@ -31,7 +31,8 @@ final class CallList {
     private @Nullable List<ProcessCall> pending;
 
     /**
-     * The fields by which a replay finds a recorded call. The earlier form does not record the time of a wait, so that time is compared separately.
+     * The fields by which a replay finds a recorded call. The digest of a wait contains its time, which a turn without a journal does not record. So
+     * the digest of a wait is left out here, and compared separately.
      */
     private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
         Identity(ProcessCall call) {
@@ -52,7 +53,7 @@ final class CallList {
                             : call.toBuilder().setPlace(place).build());
             places.computeIfAbsent(new Identity(call), first -> new ArrayDeque<>(1))
                     .add(place);
-            // A release may remove a marker.
+            // A release may remove a marker from the code, so a replay need not repeat markers.
             if (call.getKind() == ProcessCall.Kind.MARKER || RunEffects.isStopMarker(call)) continue;
             ordered.set(place, call.getOrdered() || Calls.isTimed(call));
             unmet.set(place, !call.getOptional());
@@ -75,7 +76,7 @@ final class CallList {
         return same == null || same.isEmpty() ? null : calls.get(same.element());
     }
 
-    /** Returns whether no other call must be met before this one. */
+    /** Returns whether the replay may repeat this call now, because no earlier recorded call must be repeated first. */
     boolean isNext(ProcessCall found) {
         var first = unmet.nextSetBit(0);
         if (!unmet.get(found.getPlace()) || first == found.getPlace()) return true;
@@ -135,7 +136,9 @@ final class CallList {
         }
     }
 
-    /** Returns the tasks that a wait must still end. A replay calls this after each compensation, so the result is cached. */
+    /**
+     * Returns the started steps and children whose end no wait has taken yet. A replay needs them after each compensation, so the result is cached.
+     */
     List<ProcessCall> pending() {
         if (pending == null) pending = Tasks.pending(calls).toList();
         return pending;

@@ -21,7 +21,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the variables that a lambda has captured, to find code that a replay does not repeat. It reads only what reflection may read. */
+/**
+ * Looks at the variables that a lambda has captured, to detect two mistakes: a step that gets other values in a replay, and a visit of a fan-out that
+ * changes a variable although a replay skips the visit. Fields that reflection cannot access are ignored.
+ */
 final class Captures {
     private static final int DIGEST_BYTES = 8;
     private static final int DEPTH_MAX = 3;
@@ -90,7 +93,8 @@ final class Captures {
         if (!plain.isEmpty()) return depth == DEPTH_MAX - 1 ? 0 : plain.hashCode();
         if (value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean)
             return value.toString().hashCode();
-        // Visits may reuse a builder for their requests, so only its lists count.
+        // The visits of a fan-out may reuse one builder for their requests, which is harmless. So only the sizes of its
+        // repeated fields count.
         if (value instanceof Message.Builder builder)
             return builder.getAllFields().values().stream()
                     .mapToLong(field -> field instanceof List<?> list ? list.size() : 0)

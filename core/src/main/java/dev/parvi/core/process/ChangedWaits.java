@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Decides whether a wait that a replay meets with another time is still the recorded one, which then keeps its deadline.
+ * Handles a replay that begins a wait with another time than the journal has. Decides whether the wait is still the recorded wait, which then keeps
+ * its recorded deadline.
  *
  * <p>A release may have changed the time of the wait, or put another wait in its place. The journal shows nothing of the code after its last call, so
- * it cannot distinguish the two cases. The {@linkplain WaitSites site} of the wait, which is its position in the code, can. The exception is a loop
- * over a list of times: all its waits have the same site, and a release may have added an element to the list.
+ * it cannot distinguish the two cases. This class therefore compares the {@linkplain WaitSites sites} of the two waits, which are their positions in
+ * the code. The exception is a loop over a list of times: all its waits have the same site, and a release may have added an element to the list.
  *
- * <p>In a journal without sites, a wait is the same if another kind of call follows it, because the replay would meet an added or removed wait before
- * that call. If no such call follows, only the names of signals and tasks identify the wait. It then counts as the same unless more waits of its kind
- * follow it in the code than in the journal. A sleep has no name, so a sleep with another time holds the process.
+ * <p>If the journal has no site for the wait, other evidence is used. If another kind of call follows the wait in the journal, the wait counts as the
+ * same: the replay would notice an added or removed wait before it reaches that call. If no such call follows, only the names of its signals and
+ * tasks identify the wait. It then counts as the same unless more waits of its kind follow it in the code than in the journal. A sleep has no name,
+ * so in this case a sleep with another time holds the process.
  */
 final class ChangedWaits {
     private static final ByteString NO_TIME = ProcessWait.newBuilder()
@@ -52,8 +54,8 @@ final class ChangedWaits {
     }
 
     /**
-     * Returns whether only the time differs. Both waits must have a time, because code that waits without one does not expect a timeout. If a wait
-     * has several times, the code asks which of them has come. So the earliest time must have the same position in both waits.
+     * Returns whether only the time differs. Code that waits without a time does not expect a timeout, so both waits must have a time. If a wait has
+     * several times, the code branches on which of them has come. So the earliest time must be at the same index in both waits.
      */
     private static boolean differsOnlyInTime(ProcessCall recorded, ProcessCall.Builder asked) {
         return recorded.getSite().getEarliest() == asked.getSite().getEarliest()

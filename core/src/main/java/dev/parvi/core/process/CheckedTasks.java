@@ -22,7 +22,10 @@ record CheckedTasks(TurnRunner.Start start, Map<Integer, Retry> policies, String
                 && process.getRecords() == start.state().getRecords();
     }
 
-    /** Returns a copy in which a step has this claim. Returns nothing if the step has changed since the replay, or belongs to another trace. */
+    /**
+     * Returns a copy in which the listed step has this claim, which is the right to make its next attempt. Returns nothing if the step has changed
+     * since the replay, or belongs to another trace.
+     */
     Optional<CheckedTasks> with(ProcessCall listed, ProcessClaim claim) {
         var place = listed.getPlace();
         if (!policies.containsKey(place)) return Optional.empty();

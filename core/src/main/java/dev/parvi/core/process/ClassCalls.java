@@ -143,8 +143,8 @@ final class ClassCalls {
     }
 
     /**
-     * Returns the call of this name that a frame is making. It is found by its line, because an agent may have moved the instructions of the loaded
-     * class.
+     * Returns the call of this name that a stack frame is making. A Java agent may have moved the instructions of the loaded class, so the call is
+     * found by its line number instead of its bytecode index.
      */
     @Nullable
     Invocation at(StackWalker.StackFrame frame, String name) {

@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The outcome of a command, or what the function derives from it. It records whether the function has read a failure. Not thread-safe. */
+/**
+ * The future for the outcome of a command, or a stage that the function derives from such a future. It records whether the function has read it, so
+ * that an ignored failure can be detected. Not thread-safe.
+ */
 final class CommandFuture<T> extends CompletableFuture<T> {
     private final Consumer<CompletableFuture<?>> onWait;
     private final List<CommandFuture<?>> derived = new ArrayList<>();

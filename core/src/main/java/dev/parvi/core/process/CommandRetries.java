@@ -57,9 +57,9 @@ final class CommandRetries {
     }
 
     /**
-     * Makes the owner of a process load the process again if the owner lacks an event. A commit with an unknown outcome can land after the owner has
-     * loaded the process. The owner notices that only when its next append is fenced, but an idle process may never append again. So this method
-     * sends an empty report, whose only purpose is to cause an append.
+     * Makes the node that owns a process load the process again if its copy lacks an event. A commit with an unknown outcome can land after the owner
+     * has loaded the process. The owner notices that only when the store refuses its next append, but an idle process may never append again. So this
+     * method sends an empty report, whose only purpose is to cause an append.
      */
     private static void forceLoad(TurnHost host, EntityCommand query) {
         var unused = ask(host, Calls.own(query.type(), query.id(), ".Report", ProcessReported.getDefaultInstance()));

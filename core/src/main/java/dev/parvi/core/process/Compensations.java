@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compensations that a replay has registered, and where between the calls of the function it has done so. Not thread-safe.
  *
- * <p>A compensation has no name, so the journal has only their number at each call. After an operator has overridden a difference, a recorded
- * compensation counts as kept if the code registers one directly after the call that preceded it, or directly before the call that followed it.
+ * <p>A compensation has no name, so the journal records only how many were registered at each call. After an operator has accepted changed code, this
+ * class must therefore infer which compensations the code still has. Suppose that the journal shows a compensation between the calls A and B. It
+ * counts as kept if the code registers a compensation directly after A, or directly before B.
  */
 final class Compensations {
     private final Deque<Runnable> remaining = new ArrayDeque<>();
@@ -68,7 +69,9 @@ final class Compensations {
         this.isOverridden = isOverridden;
     }
 
-    /** Counts the undo of a call, which is registered right after its record. */
+    /**
+     * Adds the undo of a call to the numbers of compensations in the call's record. The undo itself is registered only after that record is built.
+     */
     static void countUndo(ProcessCall.Builder call) {
         call.setWithUndo(true).setCompensations(call.getCompensations() + 1).setRegistered(call.getRegistered() + 1);
     }
@@ -127,10 +130,12 @@ final class Compensations {
     }
 
     /**
-     * Returns the places of the effects since the last wait that no compensation takes back. The result is empty unless a bug, an operator or a
-     * cancellation has stopped the function between two waits. Authors expect a function to be stopped only at a wait. For example, they give the
-     * last deposit of a transfer no compensation, even if a mail follows it. If the last wait has taken a signal and no effect has followed, the
-     * result is the place of that signal.
+     * Returns the places of the effects since the last wait that no compensation takes back. If the last wait has taken a signal and no effect has
+     * followed, returns the place of that signal.
+     *
+     * <p>Authors expect a function to be stopped only at a wait. For example, they give the last deposit of a transfer no compensation, even if a
+     * mail follows it. But a bug, an operator or a cancellation can stop the function between two waits, and such an effect then remains. In all
+     * other cases, the result is empty.
      */
     List<Integer> uncovered(List<ProcessCall> calls) {
         var places = new ArrayList<Integer>();
@@ -178,8 +183,9 @@ final class Compensations {
                         + (previous == null ? "the start" : Calls.describe(previous)) + " and " + Calls.describe(call));
             previous = call;
         }
-        // The loop misses a compensation after the last call, a compensation that a release has added later, and the
-        // compensations of a call without the field registered. Only the totals show that these are dropped.
+        // The loop cannot locate three kinds of dropped compensations: a compensation after the last call, a
+        // compensation that a later release has added, and compensations before a call that was stored without the
+        // field "registered". Only the totals show that these are dropped.
         while (dropped.undos.size() + dropped.others.size() < shortfall) dropped.others.add("a dropped compensation");
         return dropped;
     }
@@ -194,8 +200,8 @@ final class Compensations {
         var now = made.get(call.getPlace());
         var kept = Math.max(
                 earlier == null ? 0 : earlier.position.explicitAfter, now == null ? 0 : now.position.explicitBefore);
-        // The field registered includes the call's own undo, which must not be counted here. If the journal lacks
-        // with_undo, the current code decides whether the call has had an undo.
+        // The field "registered" includes the call's own undo, which must not be counted here. If the call was stored
+        // without the field "with_undo", the current code decides whether the call has had an undo.
         var hasUndo = call.hasWithUndo() ? call.getWithUndo() : now != null && now.hasUndo;
         return call.getRegistered() - (hasUndo ? 1 : 0) - kept;
     }

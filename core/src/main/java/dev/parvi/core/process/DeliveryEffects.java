@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs a turn in the earlier form, as the delivery of its event. An earlier attempt of that delivery may have stored a part of the turn in its logs,
- * and this attempt must match that part. So do not change the commands, their order or the end of the turn.
+ * Runs a turn of a process that has no journal yet (the "earlier form"). Such a turn is the delivery of an event to a consumer. An earlier attempt of
+ * that delivery may already have recorded some of the turn's commands and steps, and this attempt must repeat them exactly. So do not change the
+ * commands, their order or the end of the turn.
  */
 final class DeliveryEffects implements TurnEffects {
     private static final int BYTES_USUAL = 64 << 10;
@@ -153,8 +154,8 @@ final class DeliveryEffects implements TurnEffects {
 
     /**
      * Operators can act only on a hold that is in the journal, and this turn has no journal. So a failing turn ends if it can. The next turn has a
-     * journal, fails in the same way, and stores the hold. If the code has not repeated all recorded effects of the delivery, the delivery is held
-     * and the turn does not end.
+     * journal, fails in the same way, and stores the hold. The turn cannot end if the code has not repeated all effects that the delivery has
+     * recorded. The delivery of the event is then held instead.
      */
     @Override
     public boolean handsOver(Throwable failure) {

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
  *
  * @param name its outermost constant, field or call
  * @param hash a hash of all its constants, fields and calls, including those that were assigned to its variables
- * @param signals the constants of signals in it
- * @param parameters the parameters of its method from which it follows, counted from the last one
- * @param isElement whether it follows from an element of a collection or array
+ * @param signals the names of the signal constants that occur in it, such as {@code ON_APPROVE}
+ * @param parameters the indexes of the method parameters from which the value is computed; the last parameter has the index 0
+ * @param isElement whether the value is computed from an element of a collection or array
  */
 record Expression(String name, int hash, Set<String> signals, Set<Integer> parameters, boolean isElement) {
     static final Expression UNKNOWN = of("", List.of());
@@ -43,8 +43,9 @@ record Expression(String name, int hash, Set<String> signals, Set<Integer> param
     }
 
     /**
-     * Returns this array with an added element. The array may be the arguments of {@code first}, of which only the times are traced to their source.
-     * So the element's {@code parameters} and {@code isElement} are added only if the element is a call of {@code until}.
+     * Returns this array with an added element. The array may be the varargs of {@code process.first}, which mix signals, tasks and times. Only the
+     * source of a time is of interest, and a time is passed as {@code until(...)}. So the element's {@code parameters} and {@code isElement} are
+     * added only if the element is a call of {@code until}.
      */
     Expression withElement(Expression element) {
         var all = of("", List.of(this, element));

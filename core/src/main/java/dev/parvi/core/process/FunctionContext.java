@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The context that the function of a process gets for one turn. It checks each use, and passes it on. */
+/** The context that the function of a process gets for one turn. It checks that each call is allowed, and delegates it. */
 final class FunctionContext implements ProcessContext, SignalSource, RecordedClient {
     private static final int STATUS_BYTES_MAX = 16 << 10;
     private static final int SECRET_BYTES = 16;
@@ -125,8 +125,8 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     }
 
     /**
-     * Sends a query from a step, without recording the reply. Waiting on a pending future would wake the step's thread without the host, which must
-     * schedule it. So this method blocks in {@code host.await}, and returns a completed future.
+     * Sends a query from a step, without recording the reply. The host must control when the step's thread runs, but a pending future would wake that
+     * thread directly. So this method blocks in {@code host.await}, and returns a completed future.
      */
     private CompletableFuture<CommandOutcome> askInStep(EntityCommand query) {
         var host = scope.start().host();

@@ -47,8 +47,8 @@ final class FunctionGuard {
     }
 
     /**
-     * Gives up the thread of a function that has made no call for too long. It counts checks instead of measuring time, because otherwise the pause
-     * of a frozen node would look like an endless loop.
+     * Gives up the thread of a function that has made no call for too long. By the clock, a pause of the whole JVM would look like an endless loop.
+     * So this method counts its periodic checks instead of measuring time.
      */
     private synchronized void check(Consumer<Throwable> onEndless) {
         if (thread == null) return;
@@ -77,7 +77,8 @@ final class FunctionGuard {
     /** Throws unless the current thread may use the context now. */
     void enter() {
         if (dismissed.contains(Thread.currentThread())) {
-            // Java cannot end a thread, but a loop that catches everything need not take a whole core.
+            // This thread was given up, but Java cannot kill it. Its code may be a loop that catches every error, so
+            // the pause keeps that loop from taking a whole core.
             var unused = Thread.interrupted();
             LockSupport.parkNanos(SPIN_PAUSE.toNanos());
             throw new Stop(Stop.Kind.LOST, null);
@@ -100,8 +101,8 @@ final class FunctionGuard {
     }
 
     /**
-     * On the thread of the function, returns whether the function is not stopped and meets the condition. Returns true within a step and on any other
-     * thread.
+     * Returns whether the current thread runs code that is not being replayed. On the thread of the function, that requires that the function is not
+     * stopped and that {@code ofFunction} is true. A replay skips steps, so the result is always true within a step, and on any other thread.
      */
     synchronized boolean isLive(BooleanSupplier ofFunction) {
         return progress().isPresent()
@@ -114,7 +115,7 @@ final class FunctionGuard {
         return hasLateCall;
     }
 
-    /** Returns why the part has stopped, or null if it has ended by itself. */
+    /** Returns and clears the reason why Parvi has stopped the function or compensation. Returns null if that code has ended by itself. */
     synchronized @Nullable Stop takeStop() {
         var taken = stop;
         stop = null;
@@ -122,7 +123,8 @@ final class FunctionGuard {
     }
 
     /**
-     * Stops the function, and returns the error to throw. The first stop counts, except that a stop with a failure replaces the plain end of a turn.
+     * Stops the function, and returns the error to throw. If the function is already stopped, the first reason stays, except that a failure replaces
+     * the normal end of a turn.
      */
     synchronized Stop stop(Stop.Kind kind, @Nullable Throwable cause) {
         if (dismissed.contains(Thread.currentThread())) return new Stop(Stop.Kind.LOST, null);

@@ -111,8 +111,9 @@ class JournalEffects implements TurnEffects {
     }
 
     /**
-     * Sends one write to the entity, after the previous write is stored. If the answer is lost, the entity rejects the repeated write as it would
-     * reject the write of a second runner. This runner then stops, and the worker continues from the stored state.
+     * Sends one write to the entity, after the previous write is stored. If the write is stored but its answer is lost, it is sent again. The entity
+     * cannot distinguish that repetition from the write of another node, and rejects it. The turn then stops here, and the worker continues it from
+     * the stored state.
      */
     private void store(ProcessWrite.Builder write) {
         awaitWrite();
@@ -169,8 +170,9 @@ class JournalEffects implements TurnEffects {
     }
 
     /**
-     * Sends a command until it has an outcome. A rejection for an expired key usually means that the command has arrived late, so the command is sent
-     * again with a later key time. But if an earlier attempt was handled and its outcome was removed, the process is held.
+     * Sends a command until it has an outcome. The key of a command has a time, and the receiver rejects the key as expired if it has removed
+     * outcomes up to that time. Usually the command is only late, and is sent again with a later key time. But if an earlier attempt was executed and
+     * its outcome was removed, the process is held.
      */
     private CompletableFuture<CommandOutcome> ask(EntityCommand command, ProcessCall call) {
         return CommandRetries.ask(host, command).thenCompose(outcome -> {

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Runs the turns of one process type on the node that owns their entities. The worker takes over each turn that this class leaves out or that fails
- * here. Thread-safe.
+ * Runs the turns of one process type on the node that owns their entities. The {@link ProcessWorker} takes over each turn that this class does not
+ * start, or that fails here. Thread-safe.
  */
 public final class OwnedTurns {
     private static final int QUICK_MAX = 64;
@@ -42,7 +42,7 @@ public final class OwnedTurns {
 
     private final Line usual = new Line();
 
-    /** The turns that a signal or a cancellation begins. They have their own line, so that they do not wait behind the backlog of other turns. */
+    /** The turns that a signal or a cancellation begins. They have their own queue, so that they do not wait behind the backlog of other turns. */
     private final Line urgent = new Line();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -71,8 +71,9 @@ public final class OwnedTurns {
     public boolean onStored(Logs.Entry entry, ProcessState state, boolean isAhead) {
         var event = StoredCalls.eventIn(entry);
         if (!ProcessEvents.beginsTurn(event)) return ProcessEvents.isUrgentForWorker(event);
-        // The worker may have begun this turn already, and the state may then have an open call whose record is not
-        // stored yet. That call must not be made before its record is stored, so the turn is left to the worker.
+        // The state includes events that are not stored yet. If the worker has already begun this turn, such an event
+        // may have added an open call. A call must not be made before its record is stored, so the turn is left to the
+        // worker.
         if (isAhead && state.getCallsList().stream().anyMatch(call -> Calls.isOpen(call) && !call.hasTask()))
             return true;
         // Likewise, the function must not see a cancellation that may never be stored.

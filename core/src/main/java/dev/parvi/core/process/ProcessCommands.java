@@ -55,7 +55,10 @@ final class ProcessCommands {
 
     private @Nullable Visit visit;
 
-    /** The places of the children whose results the function gets only if the current {@code all} returns. */
+    /**
+     * The places of the child processes that have ended within the current {@code all}. The function gets their results only if {@code all} returns
+     * normally, so they count as settled only then.
+     */
     private final List<Integer> childrenOfAll = new ArrayList<>();
 
     /** The visit of one entity in a fan-out. A replay skips it, so it has counters and random numbers of its own. */
@@ -181,19 +184,22 @@ final class ProcessCommands {
     }
 
     /**
-     * Returns what distinguishes the cause keys of compensations from the cause keys of the function. After a restore, the function may fail at
-     * another call. With one numbering for both, a compensation could then get the key that a command of the function had before.
+     * Returns the part of a cause key (see {@link #named}) that distinguishes compensations from the function. After a restore from a backup, the
+     * function may fail at another call than before. If both shared one numbering, a compensation could then get the key that a command of the
+     * function had before the restore.
      */
     private String partName() {
         return journal.isCompensating() && !scope.keys().areEarlier() ? "/compensation" : "";
     }
 
     /**
-     * Gives a command its cause key, from which the keys of the receiver's events follow. The cause key derives from the name of the process. So if a
-     * restore loses the process and it is started again, those events get the same keys.
+     * Gives a command its <i>cause key</i>. The receiver derives the keys of the command's events from it, and other systems recognize the events by
+     * those keys. The cause key derives from the id and the first request of the process. So if a restore from a backup loses the process and it is
+     * started again, the events get the same keys.
      */
     EntityCommand named(EntityCommand command, String within, Map<String, Integer> numbers, String suffix) {
-        // After a force, a command of the earlier code may have used the next number, so no cause key is set.
+        // After an operator has forced changed code, a command of the old code may already have used the next number.
+        // So no cause key is set.
         if (command.method().isQuery() || scope.start().wasForced()) return command;
         var number = numbers.merge(within + command.entity(), 1, Integer::sum);
         return chosenKey(command).isEmpty()
@@ -207,8 +213,8 @@ final class ProcessCommands {
     }
 
     /**
-     * Records and sends a round of calls, and completes their futures. A call without an outcome ends the part or holds the process. The futures of
-     * the other calls are completed before that, because their callbacks may register compensations.
+     * Records and sends a round of calls, and completes their futures. If a call gets no outcome, the running code is stopped or the process is held.
+     * The callbacks of the other calls may register compensations, so their futures are completed first.
      */
     private void send(List<Asked> calls) {
         record(calls);
@@ -279,9 +285,9 @@ final class ProcessCommands {
     }
 
     /**
-     * Holds the process if the function runs the same child a second time. A child runs only once, so the function would mistake the first result for
-     * a second. A process for which {@link EarlierUses#countsInputs} is false may rely on getting the first result again, so it only gets advice. The
-     * same applies to a call that is already recorded.
+     * Holds the process if the function runs the same child a second time. A child runs only once, so the function would get the first result again,
+     * and take it for the result of new work. In two cases, the process may already rely on that behavior, and only gets advice: if the call is
+     * already recorded, and if {@link EarlierUses#countsInputs} is false.
      */
     private void requireNewChild(Asked asked, boolean isAdded) {
         var state = scope.start().state();
@@ -298,7 +304,7 @@ final class ProcessCommands {
                 .onAdvice("the function runs one " + asked.command.type().name() + advice);
     }
 
-    /** Sends the calls when their record is stored, and records the outcomes. Returns why a call has none, or null. */
+    /** Sends the calls when their record is stored, and records the outcomes. Returns the failure of the first call that got no outcome, or null. */
     private @Nullable Throwable execute(List<Asked> open) {
         var sending = scope.effects().written().thenApply(stored -> sendInOrder(open));
         awaitEnd(sending.thenCompose(ProcessCommands::allOf));
@@ -402,8 +408,8 @@ final class ProcessCommands {
 
     /**
      * Returns whether a child has rejected {@code Run} because it was removed. {@code ALREADY_EXISTS} can also mean that the child has another
-     * request, so this method then sends an inquiry, which only a removed child rejects. The inquiry is not recorded, because a turn in the earlier
-     * form must repeat exactly the commands that its delivery has sent.
+     * request, so this method then sends an inquiry, which only a removed child rejects. A turn without a journal must repeat exactly the commands
+     * that its delivery has recorded, so the inquiry is sent without a record.
      */
     private boolean isRemoved(EntityCommand run, Rejection rejection) {
         if (rejection.code() != Rejection.Code.ALREADY_EXISTS) return rejection.code() == Rejection.Code.DELETED;
@@ -418,8 +424,9 @@ final class ProcessCommands {
     }
 
     /**
-     * Takes the recorded ends of the children, and waits for the first child that still runs. The children may have ended in any order, and a wait
-     * may begin only after all recorded calls are met. So all recorded ends are taken first.
+     * Takes the recorded results of the children, and waits for the first child that still runs. A new wait may begin only after the replay has
+     * repeated all recorded calls, and a later child may have ended before an earlier child. So all recorded results are taken before the wait
+     * begins.
      */
     private void awaitChildren(List<Asked> round) {
         var running = new ArrayList<ProcessCall.Builder>();

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the conditions of one process in its journal: steps that fail or have given up, rejected commands, and unsettled effects. Not for
- * applications.
+ * Finds the conditions of one process, which are the problems that operators are shown. They come from its journal: steps that fail or have given up,
+ * rejected commands, and unsettled effects. Not for applications.
  */
 public final class ProcessConditions {
     /**
@@ -83,7 +83,7 @@ public final class ProcessConditions {
         if (!call.hasRejection()) return Optional.empty();
         if (isStep && !call.getRejects())
             return Optional.of(ConditionKind.STEP_GIVEN_UP.of(process, start + " has given up" + error));
-        // Only a command has a number. A rejected query is no condition.
+        // A rejected query is not reported. Queries and commands have the same kind, but only a command has a number.
         return call.getNumber() > 0
                 ? Optional.of(ConditionKind.COMMAND_REJECTED.of(
                         process,

@@ -20,15 +20,15 @@ import java.util.regex.Pattern;
 record ProcessKeys(String entity, ProcessState state) {
     private static final Pattern NUMBERED = Pattern.compile("(?s)(.*) #(\\d{1,9})");
 
-    /** Returns whether the keys follow the formulas of the earlier engine. */
+    /** Returns whether the current run has begun without a journal, and so uses other formulas for its keys. */
     boolean areEarlier() {
         return ProcessEngine.ofKeys(state).isEarlier();
     }
 
     /**
-     * Returns the suffix that distinguishes the use of a step or receiver in this run from its uses in earlier runs. The suffix counts only the runs
-     * that have used the subject. The number of the run would not do, because a restore can change it. For example, a repeated signal may then begin
-     * a new run before a charge instead of after it, and the charge must still keep its key.
+     * Returns the suffix that distinguishes the use of a step or receiver in this run from its uses in earlier runs. The number of the run would not
+     * do, because a restore from a backup can change it. For example, a repeated signal may then begin a new run before a charge instead of after it,
+     * and the charge must still keep its key. So the suffix counts only the earlier runs that have used this step or receiver.
      */
     String useOf(String subject) {
         var uses = state.getUsesOrDefault(ProcessEvents.bucketOf(subject), 0);
@@ -71,7 +71,10 @@ record ProcessKeys(String entity, ProcessState state) {
                 : random("");
     }
 
-    /** Returns random bits that depend on all 128 bits of the name. */
+    /**
+     * Returns a repeatable source of random bits for a purpose. The bits depend on all 128 bits of the digest that names the process, which a seed of
+     * {@link Random} could not hold.
+     */
     IntSupplier random(String purpose) {
         var drawn = new AtomicLong();
         return () -> digest("random" + hex(state.getRunName()) + "/" + drawn.getAndIncrement() + "/" + purpose)

@@ -36,9 +36,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lists for a process, and visits their entities. A fan-out first stores its ids, in events that the state does not keep. It then visits the
- * entities in groups, and the journal has only the calls of the current group. For the earlier groups, it keeps the number of visits and their
- * combined result.
+ * Reads lists for a process, and visits their entities. A fan-out ({@code forEach} or {@code collect}) first stores the ids of its list in events.
+ * The state of the process does not keep these ids. It then visits the entities in groups, and the journal has only the calls of the current group.
+ * For the earlier groups, it keeps the number of visits and their combined result.
  */
 final class ProcessLists {
     private static final int IDS_LENGTH_MAX = 64 << 10;
@@ -51,7 +51,7 @@ final class ProcessLists {
     private int fanOuts;
 
     /**
-     * Gives each command its cause key while a fan-out runs in the earlier form; otherwise null. The callbacks of such a fan-out run on other
+     * Gives each command its cause key while a fan-out runs in a turn without a journal; otherwise null. The callbacks of such a fan-out run on other
      * threads.
      */
     private volatile @Nullable UnaryOperator<EntityCommand> inDelivery;
@@ -283,8 +283,8 @@ final class ProcessLists {
         }
 
         /**
-         * Runs the fan-out in a turn of the earlier form, and then ends that turn. If the turn went on and failed, its repeated delivery would send
-         * all commands of the fan-out again.
+         * Runs the fan-out in a turn without a journal, and then ends that turn. If the turn went on and failed, its repeated delivery would send all
+         * commands of the fan-out again.
          */
         ProcessCall runIn(DeliveryEffects delivery, ProcessCall.Builder call) {
             var counts = new ConcurrentHashMap<String, Integer>();

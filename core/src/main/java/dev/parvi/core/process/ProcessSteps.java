@@ -31,9 +31,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of a process. A short step without a limit runs within its turn, and the pause after its failure is a wait. Any other step becomes a
- * task, and so does a step whose attempt is too slow. An attempt is counted only when it has ended. If it were counted at its start, a crash during
- * the last attempt would make the step fail, even if the other system has done the work.
+ * Runs the steps of a process. A step with a short timeout and without a limit runs within the turn. If it fails, the process waits until the next
+ * attempt is due. Any other step becomes a <i>task</i>, which the worker runs outside of turns. So does a step whose attempt times out.
+ *
+ * <p>An attempt is counted only when it has ended. If it were counted at its start, a crash during the last attempt would make the step fail, even if
+ * the other system has done the work.
  */
 final class ProcessSteps {
     /** The start of the name of the step that undoes another one. */
@@ -89,8 +91,8 @@ final class ProcessSteps {
     }
 
     /**
-     * Returns whether so many attempts hang that a new attempt of this step must wait. The step then becomes a task, because a task waits without a
-     * thread.
+     * Returns whether a new attempt of this step must wait, because too many attempts have timed out and still occupy their threads. The step then
+     * becomes a task, because a task waits without a thread.
      */
     private boolean hangsTooOften(ProcessCall.Builder asked) {
         return engine.hasJournal()
@@ -150,8 +152,8 @@ final class ProcessSteps {
         else if (Calls.isOpen(call) || runsAgain) {
             if (!journal.mayResume() || journal.isCancelled() && call.getAttempts() > 0 && Calls.isOpen(call))
                 throw journal.endPart();
-            // The wait for a task is recorded at the end of the journal, and a replay expects it before later calls. So
-            // an open step becomes a task only if it is the last call.
+            // The wait for a task is recorded at the end of the journal, but a replay expects that wait directly after
+            // the step. So an open step can become a task only if no other call is recorded after it.
             if (asTask && call.getPlace() == journal.calls().all().size() - 1)
                 journal.close(Calls.reopened(call).clearOptional().setTask(taskOf(step, true)));
             else attempt(Calls.reopened(call).setRepeated(isRepeated).build(), step);
@@ -163,7 +165,8 @@ final class ProcessSteps {
         if (step.type() != void.class) guard.guarded(() -> StepResults.supported(step.type()));
         journal.begin(asked);
         requireDistinct(step, asked);
-        // In a later run, the key depends on events of earlier runs. Those may be erased, so the call stores its key.
+        // After continueWith, the key of a step depends on earlier runs. The events of those runs may be erased, and
+        // the key could then not be derived again. So the call stores its key.
         if (scope.start().state().getRuns() > 0) asked.setStepKey(scope.keys().ofStep(asked.build()));
         return asTask ? journal.add(asked.setTask(taskOf(step, false))) : journal.open(asked);
     }

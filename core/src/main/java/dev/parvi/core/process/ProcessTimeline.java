@@ -67,7 +67,8 @@ public final class ProcessTimeline {
             var failure = hasGivenUp && call.getFailure().isEmpty()
                     ? call.getRejection().getMessage()
                     : call.getFailure();
-            // Several events can repeat the end of one attempt.
+            // Several events can contain the same failed attempt, so a failure is added only if the number of attempts
+            // has changed.
             if (!failure.isEmpty() && !call.hasValue() && call.getAttempts() != attempts) {
                 line.setFailure(failure).addFailedAt(time);
                 if (line.getFailedAtCount() > FAILURES_MAX) line.removeFailedAt(0);
@@ -126,7 +127,10 @@ public final class ProcessTimeline {
         return courses.computeIfAbsent(new Identity(call.getPlace(), call), first -> new Course());
     }
 
-    /** Returns the signal that an unsettled effect reports, with its request, unless its event is gone. Each signal is returned once. */
+    /**
+     * Returns the signal that an unsettled effect refers to, including its request. Returns nothing if the event of the signal is gone. Each signal
+     * is returned only once.
+     */
     public Optional<ProcessCall> takeSignalOf(UnsettledEffect effect) {
         var signal = Stream.concat(signals.stream(), Stream.of(lastTaken))
                 .filter(each -> {
@@ -139,7 +143,10 @@ public final class ProcessTimeline {
         return signal;
     }
 
-    /** Returns the wait in which the process is, unless the lines of its steps show it. */
+    /**
+     * Returns a line for the current wait of the process. Returns nothing if the process does not wait, or only waits for steps, which have their own
+     * lines.
+     */
     public Optional<ProcessLine> currentWait() {
         var call = state.getWait().getCall();
         if (!state.hasWait() || call.getKind() == ProcessCall.Kind.STEP || CallJournal.isJoin(call))

@@ -49,7 +49,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         this.process = process;
     }
 
-    /** Returns the consumer for a process, and any other consumer as it is. */
+    /** Wraps a process in its worker. Returns any other consumer unchanged. */
     public static EventConsumer<?> of(EventConsumer<?> consumer) {
         return consumer instanceof DurableProcess<?, ?> process ? new ProcessWorker(process) : consumer;
     }
@@ -92,7 +92,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                 idle = count;
                 isTurnOpen = false;
             }
-            // A checkpoint may stand for removed events that have had work, so it needs a delivery.
+            // A checkpoint replaces earlier events that may have been removed. Those may have needed work, so a
+            // checkpoint always gets a delivery.
             if (entry.event().hasCheckpoint() || hasWork(event)) break;
             isTurnOpen |= ProcessEvents.beginsTurn(event);
             count++;
@@ -175,8 +176,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Sets up the current wait again, because the event of that wait may have been erased with earlier runs. A process that has ended needs nothing
-     * here: a parent that misses the result asks again within a day.
+     * Sets up the timer and the children of the current wait again. This is called when the earlier events of the process are erased, and the event
+     * that began the wait may be among them. A process that has ended needs nothing here: a parent that misses the result asks again within a day.
      */
     @Override
     protected void startedFromState(EventContext delivered) {
@@ -205,13 +206,14 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Runs the turn of an event in the earlier form, unless a later event has ended that turn. The event is delivered again after a crash or a reset.
-     * The code may have changed by then, and must not add effects to a turn that has ended.
+     * Runs a turn without a journal, unless a later event has ended that turn. After a crash or a reset of the consumer, the event that began the
+     * turn is delivered again. The code may have changed by then, and must not add effects to a turn that has ended.
      */
     private void runInEarlierForm(DeliveryContext context) {
         if (context.sender().isFollowedBy(later -> ProcessEvents.endsTurn(StoredCalls.eventIn(later)))) return;
         var state = context.state(ProcessState.class);
-        // A process with a journal can have the event "resumed" before its first record.
+        // The event "resumed" belongs to turns without a journal, but a process with a journal can also have it before
+        // its first record.
         if (ProcessEngine.of(state).hasJournal()) {
             context.await(new TurnWatch(process, context, state.getTurn()).watch());
             return;
@@ -221,9 +223,9 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns whether the state waits for a child, but the process has left that wait since. An operator may have abandoned the wait because the
-     * child does not answer. Asking that child again would hold the parent, so the caller then skips it. A cancellation is still passed on to the
-     * child.
+     * Returns whether the process waited for a child at the delivered event, but has left that wait since. An operator may have abandoned the wait
+     * because the child does not answer. Asking that child again would hold the parent, so the caller then does not ask it. A cancellation is still
+     * passed on to the child.
      */
     private boolean hasLeftChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
@@ -286,8 +288,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns the child tasks that get {@code .Join} for the current wait. Each was joined at its start, so it is asked again only to cancel it, and
-     * once a day while the wait lasts.
+     * Returns the children from {@code startChild} that must get {@code .Join}, the command that asks a child to report its end. Each child has
+     * already got that command at its start. It gets the command again only to cancel it, and once a day while the wait lasts.
      */
     private static List<String> childrenToAsk(ProcessState state) {
         return stopsTasks(state) || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.of();
@@ -298,9 +300,9 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns whether the state has a wait whose child tasks need {@code .Join}, but the process has left that wait since. The caller then sends the
-     * children no recorded command. An earlier attempt of this delivery may have sent one, and an attempt that leaves out a recorded command must add
-     * no action. So the caller sets no timer either.
+     * Returns whether the wait at the delivered event requires {@code .Join} for some children, but the process has left that wait since. The caller
+     * then skips these commands, and also the timer of the wait. An earlier attempt of this delivery may have recorded the commands, and a delivery
+     * that leaves out a recorded command may not add a timer.
      */
     private boolean hasLeftTasks(EntityName own, ProcessState state, DeliveryContext context) {
         var children = childrenToAsk(state);
@@ -324,14 +326,15 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                     context);
     }
 
-    /** Returns whether the child still runs. */
+    /** Asks a child to report its end, and passes its result to the parent if it has ended. Returns whether the child still runs. */
     private static boolean join(EntityName own, String name, boolean cancels, DeliveryContext context) {
         context.onProgress();
         var child = EntityName.parse(name);
         var joined = ProcessJoined.newBuilder().setParent(own.text()).setCancels(cancels);
         var outcome = Failures.await(context.ask(command(child, ".Join", joined.build(), context)));
-        // A rejection means that the child was removed. Unless an operator has forced that purge, the child has sent
-        // its result before. So the parent keeps waiting for the result, unless it cancels the child.
+        // A rejection means that the child was removed. A child is removed only after it has sent its result, unless an
+        // operator has forced the removal. So the parent keeps waiting for that result. Only a parent that cancels the
+        // child takes the rejection as the result.
         if (outcome instanceof Rejection && !cancels) return false;
         var result = outcome instanceof Rejection gone
                 ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
@@ -341,8 +344,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Holds a process that waits for itself, or ends that wait if it is cancelled. It finds the circle by asking each process which child it awaits.
-     * The answers change over time, so the delivery does not record these queries.
+     * Holds a process that waits for itself, directly or through other processes. If the process is cancelled, ends that wait instead. This method
+     * finds the circle by asking each process which child it awaits. The answers change over time, so the delivery does not record these queries.
      */
     private static void breakCircle(EntityName own, ProcessCall awaited, DeliveryContext context) {
         var chain = new LinkedHashSet<String>();

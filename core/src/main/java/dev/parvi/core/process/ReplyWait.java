@@ -32,7 +32,8 @@ import java.util.function.Predicate;
  */
 public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier isEnding) {
     /**
-     * The query is repeated this often even without a reported change, because a killed owner reports none, and a reply may also depend on the time.
+     * The query is repeated this often even if no change is reported. A node that is killed reports no change, and a reply may also depend on the
+     * time.
      */
     private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
@@ -81,8 +82,9 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 run.deadline(),
                 run.principal(),
                 run.trace());
-        // The wait ends when the revision rises. The reply to a repeated Run may already have the final revision, which
-        // never rises. So the wait starts from the first event, which is never the end.
+        // The wait ends when the revision of the process rises. But the reply to a repeated Run may already have the
+        // final revision, and the wait would then miss the end. So the wait starts from revision 1, at which no process
+        // has ended.
         var running = new Completed(
                 Math.min(started.revision(), 1),
                 ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),

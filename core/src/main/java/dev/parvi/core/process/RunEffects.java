@@ -31,8 +31,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which effects a run has taken, kept or undone, and marks all other effects as unsettled at the end of the run. Each replay finds this out
- * again, so only the marks are stored. Not thread-safe.
+ * Finds the <i>unsettled</i> effects of a run, which are reported to operators. An effect is settled when the function has received its result, has
+ * explicitly kept it, or has undone it. At the end of the run, the calls of all other effects are marked as unsettled. Each replay finds the settled
+ * effects again, so only the marks are stored. Not thread-safe.
  */
 final class RunEffects {
 
@@ -58,8 +59,8 @@ final class RunEffects {
     }
 
     /**
-     * Returns whether a step has ended without an effect. An attempt before the refusal may have had an effect, so only a refusal in the first
-     * attempt counts.
+     * Returns whether a step has certainly had no effect, because the other system has refused it. An attempt before the refusal may have had an
+     * effect, so only a refusal in the first attempt counts.
      */
     static boolean isRefused(ProcessCall step) {
         return !step.getRejection().getCode().isEmpty()
@@ -68,7 +69,7 @@ final class RunEffects {
                 && step.getTask().getBegun() <= 1;
     }
 
-    /** Returns false for a task that has only waited. */
+    /** Returns whether the code of a step may have run. That is false only for a task for which no attempt has begun. */
     static boolean hasBegun(ProcessCall step) {
         return !step.hasTask() || step.getTask().getBegun() > 0;
     }
@@ -87,7 +88,10 @@ final class RunEffects {
         return call.getKind() == ProcessCall.Kind.SLEEP && call.getName().equals(STOP_MARKER);
     }
 
-    /** Records that the function has stopped after an effect that nothing takes back. The marker is stored as a call of the kind {@code SLEEP}. */
+    /**
+     * Records a marker if the function was stopped between two waits, after an effect that no compensation takes back. Later turns then still report
+     * that effect. The marker is stored as a call of the kind {@code SLEEP}.
+     */
     void recordStop() {
         var calls = journal.calls();
         if (!state.hasFailure()
@@ -99,9 +103,9 @@ final class RunEffects {
     }
 
     /**
-     * Returns whether {@code Task.cancel} may give the correct answer, false, for a task whose effect may stand. Records a marker if so, as a call of
-     * the kind {@code SLEEP}. If an earlier turn has passed this point without the marker, the function got the wrong answer, true, and the replay
-     * must repeat that answer.
+     * Returns whether {@code Task.cancel} may return false, as it should for a task whose effect may remain. If so, records a marker, as a call of
+     * the kind {@code SLEEP}. If an earlier turn has passed this point without the marker, {@code Task.cancel} returned true in that turn. The replay
+     * must take the same path, so it must get true again.
      */
     boolean isCancelCorrected(int place) {
         return journal.isAfter(
@@ -112,8 +116,11 @@ final class RunEffects {
 
     /**
      * Returns whether a failed undo holds the process, and records a marker if so. If an earlier turn has passed this point without the marker, the
-     * function got the failure as an exception, and the replay must throw it again. An unmet call normally shows that a turn has passed this point.
-     * Forced code leaves out recorded calls anyway, so it is held even without the marker, provided that {@link EarlierUses#countsInputs} is true.
+     * function got the failure as an exception, and the replay must throw it again.
+     *
+     * <p>A recorded call that the replay has not repeated yet normally proves that an earlier turn has passed this point. For forced code it proves
+     * nothing, because that code may leave out recorded calls. So forced code is held even without the marker, provided that
+     * {@link EarlierUses#countsInputs} is true.
      */
     private boolean holdsForUndo(int place) {
         return journal.isAfter(OWN_MARKER + "undo " + place) || start.wasForced() && EarlierUses.countsInputs(state);
@@ -133,7 +140,7 @@ final class RunEffects {
         discarded.add(signal);
     }
 
-    /** Returns the rpcs of the signals that need no report. */
+    /** Returns the names of the signals that the function has passed to {@code discardUnused}. They are not reported if they remain unused. */
     Set<String> discarded() {
         return discarded;
     }
@@ -192,7 +199,10 @@ final class RunEffects {
         return stop.kind == Stop.Kind.HELD && cause != null && Withheld.reasonOf(cause) != HoldReason.CODE_DIFFERS;
     }
 
-    /** Replays an abandoned undo, so that its recorded calls are met. The function then goes on, wherever the undo has stopped. */
+    /**
+     * Replays an undo that an operator has abandoned, because the replay must repeat its recorded calls. The function then continues, no matter where
+     * the undo has stopped.
+     */
     private void replayAbandoned(int place, BooleanSupplier code) {
         if (abandonedUndos.get(place) || journal.part() > 0) return;
         abandonedUndos.set(place);
@@ -215,8 +225,8 @@ final class RunEffects {
     }
 
     /**
-     * Marks the calls whose effects are unsettled, and stores the marks before the end of the run. A cancellation may overtake that end. The
-     * compensations then run, and may settle an effect and so remove its mark again.
+     * Marks the calls whose effects are unsettled, and stores the marks before the end of the run. A cancellation may still arrive between the marks
+     * and the end. The compensations then run and may settle a marked effect, so this method also removes marks.
      */
     void markUnsettled() {
         journal.beginSettlement();
@@ -260,8 +270,8 @@ final class RunEffects {
     }
 
     /**
-     * Returns the reports of abandoned and dropped compensations, by the names of their markers. No call says what a compensation was meant to take
-     * back, so each report is stored on a marker instead.
+     * Returns the reports of abandoned and dropped compensations, by the names of their markers. The report of an unsettled effect is normally stored
+     * on its call. But the journal does not show which call a compensation was meant to take back, so each of these reports gets a marker of its own.
      */
     private Map<String, UnsettledEffect> owedCompensations(List<ProcessCall> calls) {
         var owed = new LinkedHashMap<String, UnsettledEffect>();
@@ -291,8 +301,8 @@ final class RunEffects {
     }
 
     /**
-     * Settles the steps that have a successful undo in the journal which the replay has not met. Overridden code may reach neither the step nor its
-     * undo, so the two are matched here: the input of an undo is the key of its step.
+     * Settles each step whose successful undo is in the journal, but was not repeated by this replay. After an operator has forced or abandoned code,
+     * the replay may reach neither the step nor its undo. So the two are matched here: the input of an undo is the key of its step.
      */
     private void settleUndoneSteps(List<ProcessCall> calls) {
         var undos = new HashMap<ByteString, Integer>();
@@ -329,8 +339,8 @@ final class RunEffects {
     }
 
     /**
-     * Returns whether a call is a command that may have been sent, and not a query. A command normally has a number. In the earlier form it has none,
-     * so the method of its receiver is looked up.
+     * Returns whether a call is a command that may have been sent, and not a query. Normally a number distinguishes a command from a query. A command
+     * of a turn without a journal has no number, so its method is looked up instead.
      */
     private boolean isSent(ProcessCall call) {
         if (call.getNumber() > 0) return true;

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The tasks that a function has started in this replay, as it sees them. */
+/** The tasks that a function has started with {@code startStep} and {@code startChild} in this replay. Implements their joining and cancellation. */
 final class StartedTasks {
     /** The most tasks that may be pending at once. The list of pending tasks must fit into a message between nodes. */
     private static final int PENDING_MAX = 1_000;
@@ -28,7 +28,7 @@ final class StartedTasks {
     /** The tasks that are neither joined nor cancelled. */
     private final Set<Handle<?>> untaken = new LinkedHashSet<>();
 
-    /** What differs between a step and a child. */
+    /** The operations of a task that differ between a step and a child process. */
     interface Work<T> {
         int place();
 
@@ -77,7 +77,7 @@ final class StartedTasks {
         return results;
     }
 
-    /** Returns the wait that is over, as {@link TaskWaits#first} does. */
+    /** Waits for the first of the tasks and signals, and returns the recorded wait as {@link TaskWaits#first} does. Notes which tasks have lost. */
     ProcessCall first(List<Task<?>> tasks, Set<String> signals, TaskWaits.Deadline until) {
         var own = tasks.stream().<Handle<?>>map(this::own).distinct().toList();
         var over = waits.first(own.stream().map(task -> task.work.place()).toList(), signals, until);
@@ -110,7 +110,8 @@ final class StartedTasks {
     private void finish(boolean fails) {
         var joined = untaken.stream().filter(task -> fails && !task.hasLost).toList();
         finishFrom(0);
-        // Forced code may no longer start some of the recorded tasks, so those are stopped here.
+        // The journal may have tasks that forced code does not start. The function cannot end those, so they are
+        // stopped here.
         waits.stop(call -> call.getPart() <= journal.part());
         joined.forEach(task -> run.unsettle(task.work.place()));
     }
@@ -123,7 +124,8 @@ final class StartedTasks {
             guard.requireRunning();
             finishFrom(first);
         } finally {
-            // The function goes on after an abandoned undo, and must not join its tasks.
+            // The function goes on after an operator has abandoned the undo, and must not join the tasks that the undo
+            // has started.
             untaken.removeIf(task -> task.number >= first);
         }
     }

@@ -89,9 +89,9 @@ final class StepCode {
             MemoryErrors.note(failure);
             var cause = Failures.cause(failure);
             thrown = cause;
-            // The rejection may come from a query of the step, not from the other system. The attempt may then have had
-            // an effect, so it is no refusal. Nothing suggests that another attempt would succeed, so the failure is
-            // final.
+            // A rejection normally means that the other system has refused the step, which then had no effect. But this
+            // rejection may come from a query that the step has sent, so the step may have had an effect. Nothing
+            // suggests that another attempt would succeed, so the failure is final.
             if (cause instanceof Rejection ofQuery && progress.hasRejectedQuery())
                 return failed("a query was rejected with " + ofQuery.code(), true).toBuilder()
                         .setRepeated(true)
@@ -102,8 +102,8 @@ final class StepCode {
                 return Calls.rejected(ProcessCall.newBuilder(), rejection)
                         .setRejects(true)
                         .build();
-            // Other systems may quote their input in errors. The journal would keep that text even after the data is
-            // erased, so the text is not stored.
+            // The step has read data that can be erased, and the other system may quote that data in its error. The
+            // journal would keep the text even after the data is erased, so the text is not stored.
             if (progress.hasReadErasable())
                 return failed(
                         cause.getClass().getName()
@@ -136,8 +136,9 @@ final class StepCode {
     }
 
     /**
-     * Returns the outcome of a failed attempt. Its rejection has a code only if {@code isFinal}, which forbids further attempts. The reason is
-     * encoded at once: encoding can change a string, such as one that is cut within a surrogate pair, and a replay must get the same text.
+     * Returns the outcome of a failed attempt. Its rejection has a code only if {@code isFinal}, which forbids further attempts. Encoding in UTF-8
+     * can change the reason, for example if the cut splits a surrogate pair. The reason is therefore encoded at once, so that this turn gets the same
+     * text as a replay.
      */
     private static ProcessCall failed(String reason, boolean isFinal) {
         var call = ProcessCall.newBuilder();
@@ -149,8 +150,8 @@ final class StepCode {
     }
 
     /**
-     * Returns the pause that the code has asked for with {@link RetryAfter}. A turn in the earlier form does not record that pause, so a repetition
-     * of the turn would differ. Such a turn therefore ignores it.
+     * Returns the pause that the code has asked for with {@link RetryAfter}. A turn without a journal does not record that pause, so a repetition of
+     * the turn would differ. Such a turn therefore ignores it.
      */
     Optional<Duration> retryAfter() {
         return engine.hasJournal() && thrown instanceof RetryAfter later

@@ -9,7 +9,10 @@ import dev.parvi.protobuf.ProcessReport;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The progress that the code of one attempt reports, and what its queries have met. Stores the progress at most once a second. Thread-safe. */
+/**
+ * Holds the progress that one attempt of a step reports, and stores it at most once a second. Also notes whether a query of the attempt was rejected,
+ * or has read erasable data. Thread-safe.
+ */
 final class StepProgress {
     private static final int LENGTH_MAX = 1_000;
     private static final Duration STORED_EVERY = Duration.ofSeconds(1);

@@ -34,8 +34,8 @@ final class StepResults {
     }
 
     /**
-     * In a rehearsal, decodes the result of a completed task to get any advice on it. The function may join the task only after the current wait,
-     * where the rehearsal ends, so the result would otherwise not be read.
+     * In a rehearsal (a replay that only checks the code), decodes the result of a completed task, so that warnings about its type are reported. A
+     * rehearsal ends at the current wait, and the function may join the task only after that wait. The result would then not be checked otherwise.
      */
     static void rehearse(TurnRunner.Scope scope, ProcessCall task, Class<?> type) {
         if (scope.effects().isRehearsal() && task.hasValue() && isReadable(task, type))

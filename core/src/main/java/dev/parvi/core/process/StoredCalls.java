@@ -34,7 +34,7 @@ public final class StoredCalls {
         return entry.has(none) ? entry.payload(none) : none;
     }
 
-    /** Returns the origin of what a process does after one of its events. */
+    /** Returns the origin of the commands that a process sends in the turn that this event begins. */
     public static Origin originAt(Logs.Entry event) {
         return Origin.ofEvent(
                 ProcessWorker.nameOf(EntityName.parse(event.log()).type()), event.shownRevision(), event.log());
@@ -52,12 +52,12 @@ public final class StoredCalls {
         return new ProcessKeys(process, ProcessState.newBuilder().setName(name).build()).ofStep(step);
     }
 
-    /** Returns the name under which a turn in the earlier form records a step. */
+    /** Returns the name under which a turn without a journal records a step. */
     static String nameInDelivery(ProcessCall step) {
         return step.getName() + (step.getDigest().isEmpty() ? "" : " for " + ProcessKeys.hex(step.getDigest()));
     }
 
-    /** Returns the key of the step that a turn in the earlier form has recorded under this name. */
+    /** Returns the key of the step that a turn without a journal has recorded under this name. */
     public static String keyOf(String process, String nameInDelivery) {
         var parts = WITH_INPUT.matcher(nameInDelivery);
         var step = ProcessCall.newBuilder().setName(nameInDelivery);
@@ -101,7 +101,10 @@ public final class StoredCalls {
                 .thenApply(done -> List.copyOf(found.values()));
     }
 
-    /** Returns the result of an attempt as the code has returned it, or none if a further attempt follows. */
+    /**
+     * Unwraps the stored result of an attempt, which a turn without a journal wraps in a {@link ProcessCall}. Returns the value or the final failure
+     * of the step's code, or nothing if a further attempt follows.
+     */
     public static Optional<StepResult> resultOf(StepResult attempt) {
         if (!attempt.hasValue()) return Optional.empty();
         var call = (ProcessCall) Objects.requireNonNull(

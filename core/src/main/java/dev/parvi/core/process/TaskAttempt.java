@@ -25,8 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one step of a process from its pause, through the queue of its limit, to the stored end of one attempt. It claims the step and checks the
- * code before it asks for a permit, so that a permit lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
+ * Makes one attempt of a step that runs as a task. It waits until the attempt is due, queues for the step's limit, runs the code, and reports the end
+ * to the process.
+ *
+ * <p>Before it asks the limit for a permit, it <i>claims</i> the step, which gives it the sole right to the next attempt, and checks the code by a
+ * replay. A permit therefore lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
  */
 final class TaskAttempt implements StepTicket.Holder {
     /** A cancellation interrupts an attempt only after it has run this long. Most requests end within this time, and their outcome is then known. */
@@ -59,7 +62,7 @@ final class TaskAttempt implements StepTicket.Holder {
         CLAIMING,
         READY,
         RUNNING,
-        /** Its end is reported. The code may still run. */
+        /** The end of the attempt is reported. The code of the step may still run. */
         OVER
     }
 
@@ -74,7 +77,8 @@ final class TaskAttempt implements StepTicket.Holder {
         this.listed = listed;
         var task = listed.getTask();
         this.claim = task.getClaim();
-        // The earlier attempts may have run before a restart, or on another node, and the next one may be minutes away.
+        // The step has failed before, but perhaps before a restart or on another node, so the observer may not know of
+        // it. The next attempt may be minutes away, so the failure is reported again here.
         if (listed.getAttempts() > 0)
             host.observer().onAttemptEnded(entity, listed.getPlace(), listed.getName(), AttemptEnd.FAILED);
         if (task.hasClaim()) {
@@ -96,8 +100,8 @@ final class TaskAttempt implements StepTicket.Holder {
     }
 
     /**
-     * Queues the step for its limit. Steps that declare no limit share a default limit, which is named after their worker and sets no maximum. Among
-     * these steps, the ones with a long time limit have a second default limit, because otherwise they could take all threads of the first.
+     * Queues the step for its limit. Steps that declare no limit share a default limit, which is named after their worker and sets no maximum. Steps
+     * with a long timeout could occupy all threads of that default limit, so they share a second default limit instead.
      */
     private void enqueue() {
         if (host.quarantine(worker.process().name(), entity) != null || hangsTooOften()) {

@@ -25,8 +25,8 @@ final class TaskCommands {
     }
 
     /**
-     * Repeats a report for as long as this node runs, because other nodes wait for the end of its claim. Completes with the revision of the process
-     * after the report, or with 0 if the report is outdated.
+     * Sends a report until it has an outcome. No other node attempts the step until this node reports the end of its attempt, so the report is
+     * repeated for as long as this node runs. Completes with the revision of the process after the report, or with 0 if the report is outdated.
      */
     static CompletableFuture<Long> send(TurnHost host, EntityCommand report) {
         var revision = new CompletableFuture<Long>();

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The waits of a function for its tasks. The function reads the outcome of a task only after a wait has closed it, so each replay reads the same
- * outcome.
+ * The waits of a function for its tasks. The outcome of a task can change until a wait for the task has ended, which <i>closes</i> the task. The
+ * function reads the outcome only after that, so each replay reads the same outcome.
  */
 final class TaskWaits {
     private final TurnRunner.Scope scope;
@@ -80,7 +80,8 @@ final class TaskWaits {
         asked.setDigest(OutcomeRecords.digest(
                 wait.clone().setCall(ProcessCall.newBuilder().setJoin(join)).build()));
         var over = journal.repeat(asked);
-        // Forced code may have replaced the task that has won. That recorded wait is then skipped.
+        // Forced code may have replaced the task that won the recorded wait. The winner is then not among the tasks of
+        // this wait, so that record is skipped.
         while (over != null
                 && over.getJoin().hasWinner()
                 && !join.getMembersList().contains(over.getJoin().getWinner())) over = journal.repeat(asked);
@@ -91,7 +92,10 @@ final class TaskWaits {
         throw endTurn(wait.setCall(asked));
     }
 
-    /** Returns the call of a step whose wait is over. It waits again if an operator lets the step run again. */
+    /**
+     * Returns the call of a step, with its final outcome. If an operator has let the step run again, ends the turn with another wait for the step
+     * instead.
+     */
     ProcessCall closed(int place) {
         if (!Tasks.isPendingStep(callAt(place))) return callAt(place);
         if (!journal.mayResume()) throw journal.endPart();

@@ -44,14 +44,15 @@ interface TurnEffects {
     /**
      * Runs one attempt of a step on another thread. Returns its outcome, or nothing after the time limit.
      *
-     * @param turn completes when the turn is over. A result after the time limit is reported only then, because the step has become a task by then
+     * @param turn completes when the turn is over. A step that times out becomes a task, which is stored only at the end of the turn. So a result
+     *     that arrives after the time limit is reported only then
      */
     Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, StepCode code, CompletableFuture<Void> turn);
 
-    /** Takes the code of a step whose task is not closed. */
+    /** Is called when the replay reaches a step that runs as a task and is still pending. Supplies the code of the step. */
     default void onTask(int place, Supplier<StepCode> code) {}
 
-    /** Returns whether the replay ends with the current part, because its purpose needs no further compensations. */
+    /** Returns whether the replay stops after the function or compensation that has just ended, and runs no further compensations. */
     default boolean endsWithPart() {
         return false;
     }
@@ -72,7 +73,10 @@ interface TurnEffects {
         return false;
     }
 
-    /** Returns whether an operator has abandoned a turn that cannot store a hold. The next write then ends the turn with its open calls. */
+    /**
+     * Returns whether an operator has abandoned this turn. Only a turn without a journal, which cannot store a hold, must ask. If the result is true,
+     * the next write ends the turn with its open calls.
+     */
     default boolean beginAbandonment(Throwable failure) {
         return false;
     }

@@ -10,17 +10,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Everything around the turns of processes. */
+/** The environment in which the turns of processes run. It provides the clock, the threads and the connection to entities. */
 public interface TurnHost extends WorkerHost {
     /**
-     * The number of calls after which a turn ends. In the earlier form, it determines the request of {@code .Advance}, which a repeated turn must
-     * match. So a release with another number would hold the turns that are under way during the upgrade.
+     * The number of calls after which a turn ends. A turn without a journal stores all its calls with one command, {@code .Advance}, and a repetition
+     * of the turn must send exactly the same command. So a release that changes this number would hold such turns if they are under way during the
+     * upgrade.
      */
     int CALLS_PER_TURN = 100;
 
     Moment tick();
 
-    /** Runs a quick task after a pause, as {@link dev.parvi.core.limits.LimitsHost#after} does and in turn with its tasks. */
+    /** Runs a quick task after a pause, as {@link dev.parvi.core.limits.LimitsHost#after} does. The tasks of both methods run one at a time. */
     Runnable after(Duration pause, Runnable task);
 
     /**
@@ -46,7 +47,10 @@ public interface TurnHost extends WorkerHost {
         return false;
     }
 
-    /** Returns whether this is a dry run, which cannot ask a process for its progress, and must see the failure of a turn in the earlier form. */
+    /**
+     * Returns whether this is a dry run. A dry run cannot ask a process for its progress. It must also see each failure, so a turn without a journal
+     * does not leave its failure to the next turn.
+     */
     default boolean isDryRun() {
         return false;
     }

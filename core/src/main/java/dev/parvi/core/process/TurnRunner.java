@@ -202,7 +202,7 @@ public final class TurnRunner {
             RunEffects run,
             CompletableFuture<Void> done) {}
 
-    /** Takes the end of a part. Returns the next one, or null if the turn is over. */
+    /** Handles the end of the function or of a compensation. Returns the compensation that runs next, or null if the turn is over. */
     private @Nullable Part after(@Nullable Throwable thrown) {
         try {
             var next = nextOrHold(thrown);
@@ -233,7 +233,7 @@ public final class TurnRunner {
         }
     }
 
-    /** @param isOwn whether the code has ended by itself */
+    /** @param isOwn whether the code has returned or thrown by itself, and was not stopped by Parvi */
     private @Nullable Part next(@Nullable Throwable failure, boolean isOwn) {
         journal.endUnordered();
         if (effects.endsWithPart()) {
@@ -245,8 +245,9 @@ public final class TurnRunner {
             if (failure != null && !journal.isAbandoned()) throw guard.hold(isOwn ? ofCompensation(failure) : failure);
         } else if (failure != null || !isOwn) endFunction(failure, isOwn);
         if (end.getStatus() != Status.COMPLETED) {
-            // A compensation must not overtake the task that it takes back, so the tasks of the parts so far are
-            // stopped first. Overridden code may lack the compensation that has started a task, so after the last part
+            // A compensation must not run while the task that it takes back is still running. So the tasks that the
+            // function and the compensations so far have started are stopped first. After an operator's intervention,
+            // the journal may also have tasks of a compensation that the code lacks. So after the last compensation,
             // all tasks are stopped.
             var isLast = !journal.compensations().hasNext()
                     && (start.isForced() || journal.calls().firstUnmet() == null);
@@ -280,7 +281,8 @@ public final class TurnRunner {
                     .observer()
                     .onAdvice(
                             "a call that follows a cancellation is not made, even in a finally block; register it with onFailure");
-        // A child may have passed the cancellation back as a rejection. The status is then still CANCELLED.
+        // A cancelled child ends with a rejection, which the function may have rethrown. The status of the cancelled
+        // parent is then still CANCELLED.
         var recorded = journal.fail(ProcessFailure.newBuilder()
                 .setStatus(rejection == null || journal.isCancelled() ? Status.CANCELLED : Status.REJECTED)
                 .setRejection(Calls.rejected(ProcessCall.newBuilder(), rejection == null ? CANCELLED : rejection)
@@ -304,9 +306,10 @@ public final class TurnRunner {
     }
 
     /**
-     * Returns the rejection that callers get for a failure, or null for a bug. It leaves out the reason of a failed step, which may be private. A
-     * code that only Parvi may use, such as {@code DELETED}, describes the entity that has rejected a call. Callers would apply it to the process, so
-     * it becomes {@code FAILED_PRECONDITION}.
+     * Returns the rejection that callers get for a failure, or null for a bug. The reason of a failed step may be private, so it is left out.
+     *
+     * <p>The function may rethrow a rejection with a code that only Parvi uses, such as {@code DELETED}. That code describes the entity that the
+     * function has called, but callers would think that it describes the process. So it becomes {@code FAILED_PRECONDITION}.
      */
     private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
         if (failure instanceof StepFailed)
@@ -344,7 +347,10 @@ public final class TurnRunner {
                 journal.sourcesOf(failure));
     }
 
-    /** Stores the outcomes so far with the reason, and throws the cause. */
+    /**
+     * Holds the process: stores the outcomes so far together with the reason for the hold, and throws. A turn without a journal may end normally
+     * instead.
+     */
     private void hold(Throwable cause) {
         if (effects.handsOver(cause)) {
             journal.write(ProcessWrite.newBuilder().setNextTurn(true));

@@ -78,9 +78,9 @@ final class TurnWatch {
                 .thenCompose(state -> {
                     var hold = state.getHold();
                     if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
-                    // A force applies only to the difference that the operator has seen, so the stored hold must be for
-                    // such a difference. The exception is a forced turn that a crash has interrupted: its state has no
-                    // hold, and the force still applies.
+                    // An operator's force accepts only a difference between code and journal that the operator has
+                    // seen. So it applies only if the stored hold is for such a difference. The exception is a forced
+                    // turn that a crash has interrupted: its state has no hold, and the force still applies.
                     var isForced = context.isForced()
                             && (state.hasHold() ? hold.getReason() == HoldReason.CODE_DIFFERS : state.getWasForced());
                     var mayRepeat = context.isForced() && hold.getReason() == HoldReason.MISUSE;

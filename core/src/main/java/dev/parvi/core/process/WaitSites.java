@@ -30,7 +30,8 @@ final class WaitSites {
         var stack = STACK.walk(all -> all.takeWhile(frame -> frame.getDeclaringClass() != TurnRunner.class)
                 .toList());
         var frames = new ArrayList<WaitSite.Frame>();
-        // The time is the last argument of each kind of wait.
+        // The loop traces the time of the wait up the stack. Arguments are indexed from the last one, and the time is
+        // the last argument of each kind of wait.
         var parameters = Set.of(0);
         var isListed = false;
         for (var n = 1; n < stack.size(); n++) {
@@ -60,8 +61,8 @@ final class WaitSites {
     }
 
     /**
-     * Returns whether a frame is in the author's code. A site leaves out Parvi's methods, generated methods and the JDK's, because their releases
-     * change them.
+     * Returns whether a frame is in the application's own code. The methods of Parvi, of generated classes and of the JDK change with their own
+     * releases, so a site leaves them out.
      */
     private static boolean isOfAuthor(StackWalker.StackFrame frame) {
         var type = frame.getDeclaringClass();

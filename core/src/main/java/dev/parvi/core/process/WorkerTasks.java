@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of the processes of one worker. This class asks a process for its tasks whenever they may have changed, and keeps a {@link TaskAttempt}
- * for each. The timer of a wait says whether its process has tasks, so a worker that takes over finds those processes by searching the timers.
+ * for each. Each waiting process has a stored timer, which says whether the process has tasks. A worker that takes over therefore finds the processes
+ * with tasks by searching the timers.
  *
  * <p>The public methods are thread-safe. All others run as tasks of {@link TurnHost#after}.
  */
@@ -103,8 +104,8 @@ public final class WorkerTasks implements Executor {
     }
 
     /**
-     * Reads the tasks of a process again if an event may have changed them. It is called before the delivery of the event. A checkpoint counts too,
-     * because it may stand for the event of a wait.
+     * Reads the tasks of a process again if an event may have changed them. It is called before the delivery of the event. An event that erases the
+     * earlier events counts too, because they may include the event that queued a task.
      */
     public void onEvent(Logs.Entry entry) {
         var event = StoredCalls.eventIn(entry);
@@ -167,7 +168,7 @@ public final class WorkerTasks implements Executor {
         return open.get() > 0;
     }
 
-    /** Returns whether the events so far have left no task. */
+    /** Returns whether all tasks of the events so far are finished, so that the next worker need not search for tasks. */
     public boolean isComplete() {
         return !isBusy() && !hasLeftTasks;
     }
@@ -265,7 +266,8 @@ public final class WorkerTasks implements Executor {
                                 host.observer()
                                         .warn("repeats its request for the steps of " + entity + ": "
                                                 + Failures.cause(failure));
-                                // A failover of the database may have lost that revision, so the next read accepts any.
+                                // The read may have failed because a failover of the database has lost the expected
+                                // revision. So the next read accepts any revision.
                                 entry.revision = 0;
                                 host.after(TaskCommands.FAILURE_PAUSE, () -> read(entity, entry, done));
                                 return;
@@ -302,8 +304,8 @@ public final class WorkerTasks implements Executor {
     }
 
     /**
-     * Removes an attempt that is over, and reads the tasks of its process again. If the report was rejected, the owner may be outdated and list the
-     * same step again, so a pause prevents a busy loop.
+     * Removes an attempt that is over, and reads the tasks of its process again. If the attempt's report was rejected ({@code revision} is 0), an
+     * outdated copy of the process may list the same step again. A pause then prevents a busy loop.
      */
     void onOver(String entity, int place, long revision) {
         host.after(revision == 0 ? RetryPolicy.pause(1) : Duration.ZERO, () -> {

@@ -14,9 +14,9 @@
  * dev.parvi.process.journal}, whose {@code ProcessEvents} applies the events.
  *
  * <ol>
- *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process,
- *       a digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers. The entity is not read first: if the
- *       process exists already, this append is fenced ({@code NewProcesses}).
+ *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. The event has the <i>name</i> of the
+ *       process, which is a digest of id, principal and request. {@code ProcessKeys} derives keys and random numbers from the name. The entity is not
+ *       read first: if the process exists already, this append is fenced ({@code NewProcesses}).
  *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a
  *       {@code TurnRunner} on a thread.
  *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal},
@@ -26,37 +26,39 @@
  *   <li>The function returns. The event <b>ended</b> has the result and the last outcome, and {@code ReplyWait} answers the caller.
  * </ol>
  *
- * <p>A large wire first waits for its approval. That unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>. The
- * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins
- * a turn. After {@code continueWith}, that event has a new request instead, and empties the journal. The {@code Mailbox} of the entity decides about
- * a signal that no wait takes.
+ * <p>A large wire first waits for its approval. The wait unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>.
+ * The entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and
+ * begins a turn. After {@code continueWith}, that event has a new request instead, and empties the journal. The {@code Mailbox} of the entity decides
+ * about a signal that no wait takes.
  *
  * <h2>Tasks</h2>
  *
- * <p>A step is a <i>task</i> if it has a limit or a long time limit, or comes from {@code startStep}. The turn only records the task, and ends with a
- * wait ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then
- * claims it, replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b>
- * ({@code TaskReports}). A report may arrive during a turn. That does not affect the turn, because the function reads an outcome only after a wait
- * has <i>closed</i> the task.
+ * <p>A step is a <i>task</i> if it has a limit or a long time limit, or comes from {@code startStep}. A task runs outside of turns. The turn only
+ * records the task, and ends with a wait ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its
+ * {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then claims it, replays the function up to the step, runs the step's code, and
+ * reports the outcome. The entity stores each report as the event <b>attempted</b> ({@code TaskReports}). A report may arrive during a turn. That
+ * does not affect the turn, because the function reads an outcome only after a wait has <i>closed</i> the task.
  *
  * <h2>The end of a run</h2>
  *
- * <p>{@code RunEffects} notes which effects the function has taken, kept or undone. Before the run ends, it marks the calls of all other effects as
- * unsettled, and the entity keeps those beyond the run ({@code Unsettled}). At the end of the process, the entity adds the unused signals. Before the
- * next run begins, the event <b>counted</b> adds the steps of this run to {@code EarlierUses}. The count is part of a step's key, so a step that the
- * next run repeats gets a new key. {@code Races} decides when the count is not enough to distinguish two steps.
+ * <p>A <i>run</i> is the execution of the function with one request, and {@code continueWith} begins the next run. {@code RunEffects} notes which
+ * effects the function has taken, kept or undone. All other effects are <i>unsettled</i>. Before the run ends, {@code RunEffects} marks their calls,
+ * and the entity keeps a list of them beyond the run ({@code Unsettled}). At the end of the process, the entity adds the unused signals to that list.
+ * Before the next run begins, the event <b>counted</b> adds the steps of this run to {@code EarlierUses}. The count is part of a step's key, so a
+ * step that the next run repeats gets a new key. {@code Races} decides when the count is not enough to distinguish two steps.
  *
  * <h2>Failures</h2>
  *
- * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity
- * rejects the write if it has more records. A new call takes effect only after its record is stored. A second runner can therefore only repeat open
- * calls, with their keys.
+ * <p>A turn needs only a state and a client, so any node can run it, and two nodes may run it at once. Each write names the number of records that
+ * its runner has seen, and the entity rejects the write if it has more records. A new call takes effect only after its record is stored. A second
+ * runner can therefore only repeat open calls, with their keys.
  *
  * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches
- * each turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event
- * that begins a turn counts as handled when the turn is over, and is the origin of its commands. A receiver keeps the outcome of a command at least
- * until the origin is handled, so an open call that is sent again still finds its outcome. A held process is retried and listed like any held event.
- * Most turns are already over when the worker reads their events, and the worker then skips the delivery.
+ * each turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a failure has <i>held</i> (suspended) the process, or if
+ * the node that owns the entity runs no consumers. The event that begins a turn counts as handled when the turn is over, and is the origin of its
+ * commands. A receiver keeps the outcome of a command at least until the origin is handled, so an open call that is sent again still finds its
+ * outcome. A held process is retried and listed like any held event. Most turns are already over when the worker reads their events, and the worker
+ * then skips the delivery.
  *
  * <h2>Changed code</h2>
  *
@@ -68,18 +70,20 @@
  * state.
  *
  * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal
- * records the failure of the function with the number of its compensations, and no release can revoke that failure. An operator can abandon the part
- * that is held; the next one then follows.
+ * records the failure of the function with the number of its compensations, and no release can revoke that failure. An operator can <i>abandon</i>
+ * the part that is held. The rest of that part is then skipped, and the next part follows.
  *
- * <p>An operator can also <i>force</i> code that differs. The recorded calls that it has not made become <i>optional</i>: it may make them later, and
- * then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and
- * {@code Compensations} finds the recorded compensations that it lacks. {@code Cancellation} decides from when a function sees its cancellation.
+ * <p>An operator can also <i>force</i> code that differs. The recorded calls that the new code has not made become <i>optional</i>: the code may make
+ * them later, and then gets their outcomes. At the end of the run, {@code RunEffects} marks the effects whose outcomes the code has never got, and
+ * {@code Compensations} finds the recorded compensations that the code lacks. {@code Cancellation} decides from when a function sees its
+ * cancellation.
  *
  * <h2>The earlier form</h2>
  *
  * <p>A history without a journal has the <i>earlier form</i>. There, a turn is the delivery of the event <b>started</b> or <b>resumed</b>, and stores
  * its calls at its end. No node begins such a turn, but {@code DeliveryEffects} completes those that are under way. The process changes to the
- * journal between two turns. Its event <b>started</b> has no name, so the process keeps the earlier formulas for its keys and random numbers.
+ * journal between two turns. Its event <b>started</b> has no name, so the process keeps the earlier formulas for its keys and random numbers until
+ * its next run.
  */
 @NullMarked
 package dev.parvi.core.process;

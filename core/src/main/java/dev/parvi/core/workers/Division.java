@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the worker of a quarter with its four {@linkplain Workers parts}, permanently. The worker of the quarter performs the division at its
- * start, before any delivery.
+ * Permanently replaces a worker that reads a <i>quarter</i> of the feed (four of its 16 slices) with four workers that read one slice each. These
+ * workers are the {@linkplain Workers parts} of the quarter. The worker of the quarter performs the division at its start, before any delivery.
  *
  * <ol>
  *   <li>It reads the heads of the parts' logs, and then stores its position as {@code DIVIDING}. From then on, no worker of the quarter handles
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>It removes its own timers. Each later start of the quarter repeats this step only.
  * </ol>
  *
- * <p>A worker that was replaced cannot damage a running part. It has read the head of the part's log in step 1. The worker that completed the
- * division has written to that log since, so the write of the replaced worker is fenced. If an operator changes the quarter's position during the
- * division, step 3 is fenced, and the next attempt copies the change to the parts.
+ * <p>Two workers of the same quarter may attempt the division at once, but the slower worker cannot damage a running part. It has read the head of
+ * the part's log in step 1. The faster worker has written to that log since, so the store refuses the write of the slower worker. If an operator
+ * changes the quarter's position during the division, the store refuses step 3, and the next attempt copies the change to the parts.
  */
 final class Division {
     private static final int PAGE = 500;
@@ -84,8 +84,9 @@ final class Division {
     }
 
     /**
-     * Ends all sessions of the quarter, and returns the position with a mark of what they have handled. Another worker may have begun a session after
-     * this worker did. The sessions of the parts would neither end that session nor see its events.
+     * For a {@link TransactionalConsumer}, ends all sessions of the quarter, and returns the position with a mark of what they have handled. Another
+     * worker of the quarter may have begun a session after this worker did. The sessions of the parts would neither end that session nor see its
+     * events, so it must be ended here.
      */
     private ConsumerPosition withLastMark(ConsumerPosition position) {
         if (!(consumer instanceof TransactionalConsumer transactional)

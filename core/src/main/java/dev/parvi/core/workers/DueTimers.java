@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An event may cancel or replace a timer. When a timer is due, the revision of its entity is therefore read from the store, and the timer waits
  * until all events up to it are handled. If the worker has delivered events of the entity, it compares the last handled revision with the revision
- * from the store. Otherwise it waits for the longest delay of the feed, after which the feed contains the entity's last event, and then reads the
- * feed to its end. The time of that event is from another clock, so the wait starts when the revision is read, not at the time of the event.
+ * from the store.
+ *
+ * <p>Otherwise the entity's last event may still be on its way into the feed. The timer then waits for the longest delay of the feed, and until the
+ * worker has read the feed to its end. The time of that event is from another node's clock, so the wait starts when the revision is read, not at the
+ * time of the event.
  */
 final class DueTimers implements WorkerTimers {
     /** Limits the load after an outage, when many timers are late. */
@@ -51,7 +54,10 @@ final class DueTimers implements WorkerTimers {
 
     private static final int DUE_MAX = 1_000;
 
-    /** The clock may have been wrong when {@link #nextMillis} was computed, so the store is read at least this often, unless it is quiet. */
+    /**
+     * The clock may have been wrong when {@link #nextMillis} was computed, so the timers are read at least this often, unless nothing is being
+     * appended to the store.
+     */
     private static final Duration READ_EVERY = Duration.ofSeconds(5);
 
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
@@ -83,7 +89,7 @@ final class DueTimers implements WorkerTimers {
     /** The timers whose changes were stored during the current request. That request may still return the old versions of these timers. */
     private final Set<Name> changed = new HashSet<>();
 
-    /** By entity, oldest first. */
+    /** The revisions that were read for entities with timers, by entity, oldest first. */
     private final Map<String, Seen> seen = new LinkedHashMap<>();
 
     /** The entities whose timers are due soon, and whose revisions the worker has neither handled nor read. */
@@ -331,9 +337,11 @@ final class DueTimers implements WorkerTimers {
         }
 
         /**
-         * Returns whether the events that may cancel the timer are handled. Another worker that repeats old events may have stored the timer again,
-         * although this worker has already handled its cancellation. That write has advanced the log of positions. The timer therefore also waits
-         * until this worker has read that log up to {@link #position}.
+         * Returns whether the events that may cancel the timer are handled.
+         *
+         * <p>Another worker that repeats old events may have stored the timer again, although this worker has already handled its cancellation. Such
+         * a write also appends to the log of positions. The timer therefore waits until this worker has read that log up to {@link #position}, and so
+         * has noticed the other worker.
          */
         private boolean isHandled() {
             var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
@@ -354,8 +362,8 @@ final class DueTimers implements WorkerTimers {
         private void send(Moment now) throws InvalidProtocolBufferException {
             var stored = CommandEnvelopes.in(timer);
             var clock = Instant.ofEpochMilli(now.millis());
-            // A timer without an origin was stored before any restore, so its stored revision is also the shown
-            // revision.
+            // An origin needs the revision that clients see, which differs from the stored revision only after a
+            // restore. A timer without an origin was stored before any restore, so its stored revision is used.
             var origin = stored.getOrigin().isEmpty()
                     ? Origin.ofEvent(consumer, timer.revision(), timer.entity())
                     : new Origin(stored.getOrigin());
@@ -371,8 +379,8 @@ final class DueTimers implements WorkerTimers {
         }
 
         /**
-         * Sends the command. If its key has expired and the command was handled before, that rejection is the outcome. Otherwise the timer is only
-         * late, and the command is sent again with a later key time.
+         * Sends the command. The receiver may reject its key as expired. If the command was executed before, that rejection is the outcome. Otherwise
+         * the timer is only late, and the command is sent again with a later key time.
          */
         private CompletableFuture<CommandOutcome> ask(EntityCommand sent) {
             return host.client()

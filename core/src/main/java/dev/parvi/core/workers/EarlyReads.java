@@ -32,7 +32,7 @@ final class EarlyReads {
     private final String type;
     private final Lanes lanes;
 
-    /** By entity, oldest first. */
+    /** The hints that wait for a read, by entity, oldest first. */
     private final Map<String, Hint> hinted = new LinkedHashMap<>();
 
     private final Map<String, Read> reads = new LinkedHashMap<>();
@@ -105,8 +105,8 @@ final class EarlyReads {
     }
 
     /**
-     * Returns the events, or no events while their type is marked as imported. A hint comes from a node, so the hinted event is not imported, but the
-     * events before it may be. An import stops the consumer instead of delivering the imported events, and an early read must not bypass that stop.
+     * Returns the events, or no events while their type is marked as imported. Imported events must not be delivered: an import stops the consumer,
+     * and an early read must not bypass that stop. An import sends no hints, so the hinted event is not imported, but the events before it may be.
      */
     private CompletableFuture<List<Logs.Entry>> unlessImported(List<Logs.Entry> events) {
         return new Positions(host.store()).isImported(type).thenApply(isImported -> isImported ? List.of() : events);

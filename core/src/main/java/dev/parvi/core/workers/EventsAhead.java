@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The events that a worker has taken early, until the feed contains them. They are part of the position, so that the next worker does not deliver
- * them again. Losing an entry only repeats its events. Not thread-safe.
+ * Tracks the events that a worker has taken before the feed contained them ({@link EarlyReads}), until they appear in the feed. They are part of the
+ * position, so that the next worker does not deliver them again. Losing an entry only repeats its events. Not thread-safe.
  */
 final class EventsAhead {
     private static final int BYTES_MAX = 128 << 10;
@@ -21,8 +21,8 @@ final class EventsAhead {
     private int bytes;
 
     /**
-     * The early events of one entity. A store that was restored from snapshots of different times may use a stored revision again, so {@code last}
-     * and {@code settled} are shown revisions.
+     * The early events of one entity. A store that was restored from snapshots of different times may use a stored revision again. So {@code last}
+     * and {@code settled} are {@link ShownRevision}s, which are never reused.
      *
      * @param settled the last event that is handled or that the position lists as waiting, 0 if there is none
      * @param takenAt an uptime by which the last event had been stored
@@ -56,8 +56,8 @@ final class EventsAhead {
     }
 
     /**
-     * Returns whether the event was taken early. A damaged event has no generation, which makes its shown revision too low, so the stored revisions
-     * are compared too.
+     * Returns whether the event was taken early. The shown revision of an event includes a generation, which is stored in the event. A damaged event
+     * lacks it, so its shown revision may be too low. The stored revisions are therefore compared too.
      */
     boolean contains(Logs.Entry event) {
         var taken = byEntity.get(event.log());

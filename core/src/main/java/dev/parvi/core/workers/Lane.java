@@ -62,7 +62,7 @@ final class Lane {
     /** What a lane waits for. */
     sealed interface State {}
 
-    /** The lane waits for its turn. */
+    /** The lane can start as soon as the worker has room for another delivery. */
     record Ready() implements State {}
 
     /** The lane waits for events from the history of the entity. */
@@ -213,7 +213,7 @@ final class Lane {
             events.addLast(event);
     }
 
-    /** Frees the memory of the events. The history has them. */
+    /** Drops the events from memory. The lane reads them again from the history of the entity when it needs them. */
     void forget() {
         events.clear();
     }

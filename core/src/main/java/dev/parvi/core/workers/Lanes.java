@@ -46,7 +46,7 @@ final class Lanes {
     private static final int HANDLED_MAX = 10_000;
     private static final Duration RETRIES_EVERY = Duration.ofMillis(250);
 
-    /** This many deliveries that wait for unavailable entities do not count against the limit of the host. */
+    /** A delivery that only waits for an unavailable entity does not count against the limit of deliveries. At most this many are exempt. */
     private static final int STALLED_MAX = 2_000;
 
     private final WorkerHost host;
@@ -76,10 +76,13 @@ final class Lanes {
 
     private final Map<String, RefusedCommand> earlierRejections = new HashMap<>();
 
-    /** The deliveries from before the position was read again. Their results no longer count, but later deliveries of their entities wait. */
+    /**
+     * The deliveries that were still running when the worker restarted from its stored position, by entity. Their results do not count, but the next
+     * delivery for such an entity waits until they have ended.
+     */
     private final Map<String, Delivery> outdated;
 
-    /** The last handled revision of recent entities, because the feed may contain an event again. */
+    /** The last handled revision of recent entities. The feed may contain an event again, and this map lets the worker skip it. */
     private final Map<String, Long> handled = BoundedMaps.lastUsed(HANDLED_MAX);
 
     private final EventsAhead ahead;
@@ -277,8 +280,8 @@ final class Lanes {
             if (lane.asksAgain()) sender.askAgain();
             lane.enter(new Lane.Delivering(new Delivery(host, sender, lane.isForced(), now)));
         }
-        // A new delivery has a time limit, but the host gets that limit only as the result of advance. The wake-up
-        // causes another call of advance.
+        // A new delivery has a time limit, and the host learns when to check it only from the result of advance. So
+        // this requests another call of advance.
         host.wake();
     }
 
@@ -379,7 +382,7 @@ final class Lanes {
         return all.size();
     }
 
-    /** Returns the number of entities that wait for their turn with an event that has not failed. */
+    /** Returns the number of entities that wait for a free delivery slot, with an event that has not failed. */
     int readyCount() {
         return ready.size();
     }
@@ -427,8 +430,8 @@ final class Lanes {
     }
 
     /**
-     * Returns the lanes that the position must list. Operators see a listed lane as held, so the lane of an early event is omitted until its first
-     * attempt has ended. After a restart, the feed delivers that event.
+     * Returns the lanes that the position must list. Operators see a listed lane as held. So if an event was taken before the feed contained it, its
+     * lane is omitted until the first attempt has ended. That is safe, because the feed delivers the event after a restart.
      */
     List<HeldEntity> toStored() {
         hasChanged = false;

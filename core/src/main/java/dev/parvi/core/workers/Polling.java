@@ -3,14 +3,18 @@ package dev.parvi.core.workers;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.time.Moment;
 
-/** Decides when a worker that has reached the end of the feed reads it again. Hints only make that sooner, so they may be lost or repeated. */
+/**
+ * Decides when a worker that has reached the end of the feed reads it again. A hint, which is a notice that an event was stored, only makes the read
+ * sooner, so hints may be lost or repeated.
+ */
 final class Polling {
     static final long USUAL_MILLIS = 100;
     private static final long QUIET_MILLIS = 1_000;
 
     /**
-     * How long a worker keeps the usual interval after its last activity. A delayed feed advances only while it is read, so fewer reads would delay a
-     * new event further. This time therefore exceeds the longest delay of the feed.
+     * How long a worker keeps the usual interval after its last activity. After that time, it reads less often. The feed of some stores shows a new
+     * event only after a delay, and advances only while it is read. Fewer reads during that delay would hold the event back further, so this time
+     * exceeds the longest delay.
      */
     private static final long ACTIVE_MILLIS = DeliveryStore.FEED_DELAY_MAX.toMillis() * 3 / 2;
 

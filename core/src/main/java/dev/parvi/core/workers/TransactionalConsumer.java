@@ -10,9 +10,9 @@ import java.util.Collection;
  * have handled.
  *
  * <p>The order of the steps makes this safe. A worker first begins a session, so that no earlier worker can handle events any more. Then it reads the
- * position and stores it again, so that no earlier worker can store a position. The position contains a <i>mark</i>. With this mark, the session
- * finds the events that were handled although the position does not cover them, and skips them when they are delivered again. Before the first
- * delivery, the worker stores the position with a new mark.
+ * position and stores it again, which makes the store refuse any later position of an earlier worker. The position contains a <i>mark</i>. With this
+ * mark, the session finds the events that were handled although the position does not cover them, and skips them when they are delivered again.
+ * Before the first delivery, the worker stores the position with a new mark.
  */
 public interface TransactionalConsumer {
     /**

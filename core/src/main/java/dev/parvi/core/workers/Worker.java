@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * or an operator has changed the position. While the consumer is stopped, there is no run.
  */
 public final class Worker implements WorkerLoop {
-    /** The number of entities whose hints may wait. The events of further entities are delivered from the feed. */
+    /** The maximum number of entities with a hint that is not processed yet. Further hints are dropped, and the feed delivers their events. */
     public static final int HINTS_MAX = 1_000;
 
     /**

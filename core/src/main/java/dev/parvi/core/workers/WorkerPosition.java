@@ -30,7 +30,7 @@ final class WorkerPosition {
     /** A position lists the held entities, and stores limit its size. A worker with a larger position reads no more events. */
     private static final int BYTES_MAX = 2 << 20;
 
-    /** A large position is stored less often, so that it does not take the place of other writes. */
+    /** A large position is stored less often, so that it does not crowd out other writes. The pause is one millisecond for this many bytes. */
     private static final int BYTES_PER_MILLI = 500;
 
     private final EventConsumer<?> consumer;
@@ -150,8 +150,9 @@ final class WorkerPosition {
      * valid again as the store grows, and without the stored stop, the consumer would then skip the new events before the cursor.
      */
     CompletableFuture<Boolean> writeStop(DeliveryStore.CursorLost lost) {
-        // Alarms are computed from the current states, so their worker needs no operator. It continues from the end of
-        // the feed, and a position without alarm progress makes it begin a new pass over the entities.
+        // Alarms are computed from the current states, so lost events do not matter, and their worker needs no
+        // operator. It continues from the end of the feed. The new position has no alarm progress, so the worker
+        // computes the alarms of all entities again.
         if (alarms != null)
             return host.store()
                     .feedEnd()

@@ -53,7 +53,7 @@ final class WorkerRun {
 
     private static final int AHEAD_MILLIS_MAX = 1_000;
 
-    /** A timer cannot fire before it is stored, so a position with changes of timers waits less. */
+    /** Replaces {@link #AHEAD_BYTES_PER_MILLI} if timers have changed. A timer cannot fire before it is stored, so the write waits less. */
     private static final int AHEAD_BYTES_PER_MILLI_FOR_TIMERS = 128;
 
     private final EventConsumer<?> consumer;
@@ -71,7 +71,10 @@ final class WorkerRun {
     private final WorkerTimers timers;
     private final WorkerPosition position;
 
-    /** False for a transactional consumer, because its mark covers only the cursor and the held events. */
+    /**
+     * Whether hinted events are delivered before the feed contains them. False for a {@link TransactionalConsumer}, because its mark cannot describe
+     * events beyond the cursor.
+     */
     private final boolean deliversEarly;
 
     /** The cursor of the next read. */

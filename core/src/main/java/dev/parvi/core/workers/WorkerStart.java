@@ -65,9 +65,9 @@ record WorkerStart(
                         || !stored.get().getStopped().isEmpty()))
             return CompletableFuture.completedFuture(stored.get());
         // A new consumer may start at the current end of the feed. Its first position is stored at once, so that a
-        // restart does not choose a later end and skip events. An existing position is stored again to fence earlier
-        // workers: the new session may abort events that an earlier worker counts as handled, so that worker must not
-        // store its position any more.
+        // restart does not choose a later end and skip events. For a transactional consumer, the new session may abort
+        // events that an earlier worker counts as handled, so that worker must not store its position any more. Storing
+        // the existing position again makes the earlier worker's next write fail.
         var begun = stored.isPresent() ? write(log, stored.get()) : first(consumer, host);
         return begun.thenCompose(position -> call(consumer, host, () -> session.resume(position.getMark()))
                 .thenCompose(
@@ -75,9 +75,9 @@ record WorkerStart(
     }
 
     /**
-     * Stores the start of a new pass over the alarms, if the code of the alarms or the role of the store has changed. This must happen before the
-     * worker moves any timer. Otherwise the position would still show a pass of the earlier code, and a worker with that code would not compute the
-     * moved timers again.
+     * Stores the start of a new <i>pass</i>, which computes the alarms of all entities again. A pass is needed if the code of the alarms has changed,
+     * or if the store was restored or promoted. The start must be stored before the worker moves any timer. Otherwise the position would still show a
+     * pass of the earlier code, and a worker with that code would not compute the moved timers again.
      */
     private static CompletableFuture<ConsumerPosition> withAlarmPass(
             EventConsumer<?> consumer, int number, WorkerHost host, PositionLog log, ConsumerPosition position) {

@@ -9,17 +9,17 @@
  * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker
  * reads a page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a
  * {@link dev.parvi.core.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its
- * position. A hint lets the worker read further pages while deliveries still run.
+ * position. The position is the worker's stored progress: its cursor in the feed, and the entities that lag behind the cursor.
  *
- * <p><b>Hints</b> notify a worker that an event was stored. They affect when the worker reads the feed ({@code Polling}), and may be lost, repeated
- * or late.
+ * <p><b>Hints</b> notify a worker that an event was stored. They affect when the worker reads the feed ({@code Polling}), and let it read further
+ * pages while deliveries still run. They may be lost, repeated or late.
  *
- * <p><b>Early delivery.</b> If the feed is delayed, a hint names an entity and a revision, and the worker reads the history up to it
- * ({@code EarlyReads}), unless hints have carried these events. The read begins after the last handled event of the entity. If the worker has no
- * record of that event, it asks the store which event the feed has next. A lane therefore gets what the feed would give it, only sooner. The cursor
- * does not move. The position lists these events until the feed has passed them ({@code EventsAhead}). An event is acknowledged before its hint is
- * sent, and so before its early delivery has any effect. A backup that contains a command, an outcome or a step of that delivery therefore contains
- * the event too.
+ * <p><b>Early delivery.</b> The feed of some stores contains an event only after a delay. A hint names an entity and a revision, so the worker can
+ * read the entity's history up to that revision instead ({@code EarlyReads}). It skips the read if hints have carried the events themselves. The read
+ * begins after the last handled event of the entity. If the worker has no record of that event, it asks the store which event the feed has next. A
+ * lane therefore gets what the feed would give it, only sooner. The cursor does not move. The position lists these events until the feed has passed
+ * them ({@code EventsAhead}). An event is acknowledged before its hint is sent, and so before its early delivery has any effect. A backup that
+ * contains a command, an outcome or a step of that delivery therefore contains the event too.
  *
  * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event
  * that fails or is slow. Such a lane reads its later events from the history of the entity.

@@ -18,18 +18,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
-/** Converts between the stored calls of a process and commands and their outcomes. */
+/** Builds and reads {@link ProcessCall}s, which record in the journal what a process has asked for and what outcome it got. */
 public final class Calls {
     /** Separates the rpcs in the name of a wait for several signals. */
     public static final String OR = " or ";
 
-    /** Begins the names of the markers that Parvi adds. */
+    /** The prefix of the names of the markers that Parvi itself adds to a journal. */
     public static final String OWN_MARKER = "parvi: ";
 
-    /** Begins the name of the call for a secret. The name of a list is a type, which has no space. */
+    /**
+     * The prefix of the name of a call for a secret. Secrets and lists are both stored with the kind {@code LIST}. The name of a list is an entity
+     * type, which has no space, so this prefix distinguishes the two.
+     */
     private static final String SECRET = "the secret ";
 
-    /** A record must fit into a message between nodes. */
+    /** The message of a rejection is cut at this length, because its record must fit into a message between nodes. */
     private static final int REASON_LENGTH_MAX = 64 << 10;
 
     private Calls() {}
@@ -38,7 +41,7 @@ public final class Calls {
         return Objects.requireNonNull(type.method(ProcessService.RUN));
     }
 
-    /** Returns a command of Parvi for a process, without a key and a deadline. */
+    /** Returns a command that Parvi itself sends to a process. It has neither a key nor a deadline. */
     public static EntityCommand own(EntityType<?, ?> type, String id, String method, Message request) {
         return new EntityCommand(
                 type,
@@ -94,7 +97,10 @@ public final class Calls {
         return call.getOutcomeCase() != ProcessCall.OutcomeCase.OUTCOME_NOT_SET;
     }
 
-    /** Gives a wait the outcome of a signal, or that of a process, whose data can always be erased. */
+    /**
+     * Gives a wait the signal, or the result of a child process, that has ended it. The data of any process can be erased, so the copy of a child's
+     * result is marked as erasable unless it is empty.
+     */
     public static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
         if (arrived.hasRejection()) wait.setRejection(arrived.getRejection());
         else wait.setValue(arrived.getValue()).setShape(arrived.getShape());
@@ -113,17 +119,22 @@ public final class Calls {
         return call.setValue(value.toByteString()).setShape(StoredShape.of(value));
     }
 
-    /** Returns whether the call has begun, and needs a further attempt. A wait is in the journal only when it has ended. */
+    /**
+     * Returns whether the call has begun, and needs a further attempt. A wait that has timed out has no outcome either, but is not open: a wait is
+     * added to the journal only when it has ended.
+     */
     public static boolean isOpen(ProcessCall call) {
         return !hasOutcome(call) && !call.getCancelled() && !isTimed(call);
     }
 
-    /** Returns whether a cancellation of the process reaches the call. It does not interrupt what takes effects back. */
+    /**
+     * Returns whether a cancellation of the process applies to the call. It does not apply to the calls of a compensation, or of the undo of a child.
+     */
     public static boolean isCancellable(ProcessCall call) {
         return !call.getCompensates() && !call.getUndoesChild();
     }
 
-    /** Returns the call as one that needs a further attempt. */
+    /** Returns the call without its outcome, so that it gets a further attempt. */
     public static ProcessCall.Builder reopened(ProcessCall call) {
         var open = call.toBuilder().clearOutcome().clearRejects();
         if (call.hasValue()) open.clearProgress();
@@ -174,7 +185,7 @@ public final class Calls {
         }
     }
 
-    /** Returns the call as the end of a sentence. */
+    /** Returns a phrase that names the call in messages, such as {@code the step "charge"}. */
     public static String describe(ProcessCall call) {
         return switch (call.getKind()) {
             case COMMAND -> "the call " + call.getName();
@@ -189,7 +200,7 @@ public final class Calls {
         };
     }
 
-    /** A time outside of the range of a timestamp is as good as its end. */
+    /** Converts a time to a timestamp. A time before 1970 or after the year 9999 is clamped to that range. */
     public static Timestamp timestamp(Instant time) {
         var seconds = Math.max(0, Math.min(time.getEpochSecond(), 253_402_300_000L));
         return Timestamp.newBuilder()
@@ -198,7 +209,7 @@ public final class Calls {
                 .build();
     }
 
-    /** The entity adds the time to its clock. */
+    /** Returns a wait of this duration. The entity of the process computes the deadline from its own clock when it begins the wait. */
     public static ProcessWait.Builder lasting(Duration time) {
         var end = timestamp(
                 time.isNegative()

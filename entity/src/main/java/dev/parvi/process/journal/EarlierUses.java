@@ -11,30 +11,37 @@ import java.util.LinkedHashSet;
 import java.util.stream.Collectors;
 
 /**
- * Counts the earlier runs of a process that have had a step or child, by name and input. The count is part of a step's key. So a step that occurs
- * once has the same key in any order of runs, and a repeated step gets a new key. No result may ever change.
+ * Counts in how many earlier runs of a process a step or child has occurred with the same name and input. A new run begins with each
+ * {@code continueWith}. The count is part of the step's idempotency key. So a step that occurs once has the same key in any order of runs, and a
+ * repeated step gets a new key. Other systems have received these keys, so the results of this class must never change.
  *
- * <p>An entry has 40 bits of a hash, and 24 bits of count. A full table is emptied, and the number of these resets is part of the keys too: a bounded
- * state cannot distinguish a new input from a forgotten one.
+ * <p>The counts are in a table in the state of the process. An entry has 40 bits of a hash, and 24 bits of count. A full table is emptied. After
+ * that, a repeated input looks like a new input, and would get a key that was already used. So the number of these resets is part of the keys too.
  */
 public final class EarlierUses {
     public static final int KEPT_MAX = 10_000;
 
     private static final long COUNT = (1 << 24) - 1;
 
-    /** Precedes the shape of a later run's request if the process counts inputs. */
+    /**
+     * A flag for {@link #countsInputs} in the runs after the first. It is stored as a prefix of the request's <i>shape</i>, which lists the types of
+     * the request's fields.
+     */
     static final ByteString MARK = ByteString.copyFrom(new byte[1]);
 
     private EarlierUses() {}
 
-    /** Returns false for a first run without {@code counts_inputs}, and for a later one without {@link #MARK}. The keys then count steps by name. */
+    /**
+     * Returns whether the keys of this run count steps by name and input. Otherwise they count steps by name only. The first run stores this flag in
+     * {@code counts_inputs}, and later runs store it as {@link #MARK}.
+     */
     public static boolean countsInputs(ProcessStateOrBuilder state) {
         return state.getRuns() == 0
                 ? state.getCountsInputs()
                 : state.getRequestShape().startsWith(MARK);
     }
 
-    /** Returns the shape of the current request without the mark. */
+    /** Returns the shape of the current request without the prefix {@link #MARK}. */
     public static ByteString requestShape(ProcessState state) {
         var shape = state.getRequestShape();
         return shape.startsWith(MARK) ? shape.substring(MARK.size()) : shape;

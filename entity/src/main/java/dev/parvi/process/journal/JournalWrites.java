@@ -28,10 +28,16 @@ import java.util.stream.Stream;
 
 /** Decides what callers, turns and operators add to the journal of a process. The methods return events, and throw rejections. */
 public final class JournalWrites {
-    /** No message begins with the tag 0. */
+    /**
+     * The value for the field {@code request} of the event "started", which only a process without a journal uses. No protobuf message begins with
+     * the byte 0, so code that parses this field fails instead of getting an empty request.
+     */
     private static final ByteString NO_MESSAGE = ByteString.copyFrom(new byte[1]);
 
-    /** Until then, a retry finds the outcome under its key, and {@code parvi lost} can list what a restore has lost. */
+    /**
+     * How long the events of a finished run are kept before they are erased. During this time, a retried command still finds its outcome under its
+     * key, and {@code parvi lost} can list what a restore has lost.
+     */
     private static final Duration FORGOTTEN_AFTER = Duration.ofDays(1);
 
     private final EntityType<?, ?> type;
@@ -65,14 +71,17 @@ public final class JournalWrites {
                 Code.ALREADY_EXISTS, "a process with this id was started with another request, or by another caller");
     }
 
-    /** Starts the process with the request for {@code Run} in a signal, and stores the signal with it. */
+    /** Starts the process for a signal that contains a request for {@code Run}. Returns the events for both the start and the signal. */
     public List<ProcessEvent> startWith(Message request, ProcessCall signal, CommandContext context) {
         var started = start(request, context).get(0);
         var running = new ProcessWaits(ProcessEvents.apply(state, started), waits.now());
         return List.of(started, running.signal(signal).get(0));
     }
 
-    /** Other systems get keys that follow from it, so it must never change. */
+    /**
+     * Returns the name of the process, which is a digest of its id, principal and request. Other systems get keys that are derived from the name, so
+     * this formula must never change.
+     */
     private ByteString nameOf(Message request, CommandContext context) {
         return OutcomeRecords.digest(EventCause.newBuilder()
                 .setKey(new EntityName(type.name(), context.entityId()).text())
@@ -101,7 +110,10 @@ public final class JournalWrites {
         return events;
     }
 
-    /** The runner of a turn may have an earlier copy of a task. It can only change how a replay meets the call. */
+    /**
+     * Returns the record with the stored version of each pending task. A task can report progress or an outcome while a turn runs, so the turn's copy
+     * of the task may be outdated. Only the fields that a replay compares with the code are therefore taken from the turn's copy.
+     */
     private ProcessRecord withStoredTasks(ProcessRecord record) {
         var merged = record.toBuilder();
         for (var n = 0; n < record.getCallsCount(); n++) {
@@ -117,7 +129,10 @@ public final class JournalWrites {
         return merged.build();
     }
 
-    /** Stores a whole turn in the earlier form. Two deliveries of a turn have other keys if an operator has forced one. */
+    /**
+     * Stores a whole turn of a process without a journal. The same turn may arrive twice with different idempotency keys, if an operator has forced
+     * one of its deliveries. So a repetition is recognized by the number of the turn, and ignored.
+     */
     public List<ProcessEvent> advance(ProcessTurn turn) {
         if (state.getStatus() != ProcessInfo.Status.RUNNING || state.hasWait() || state.getTurn() != turn.getNumber())
             return List.of();
@@ -131,7 +146,10 @@ public final class JournalWrites {
         return turn.getCallsCount() > 0 || turn.getForced() ? List.of(advanced, next) : List.of(next);
     }
 
-    /** A cancellation belongs to the run during which it was acknowledged. The next turn of that run sees it, and compensates. */
+    /**
+     * Returns the events for {@code continueWith}, which begins a new run. A cancellation applies to the run during which it was acknowledged. So if
+     * a cancellation is pending, the current run gets another turn instead, in which it notices the cancellation and compensates.
+     */
     private List<ProcessEvent> restart(ProcessCall run) {
         if (state.getCancelRequested()) return List.of(waits.nextTurn());
         if (!EarlierUses.countsInputs(state)) return List.of(restarted(run));
@@ -171,7 +189,10 @@ public final class JournalWrites {
         return ProcessEvent.newBuilder().setEnded(end).build();
     }
 
-    /** The events have copies of replies, which must not outlive an erasure of their entities for long. */
+    /**
+     * Returns whether the events of the process must be erased soon after its end. They may contain replies from entities whose data can be erased,
+     * and these copies must not outlive such an erasure for long. That is unnecessary if the whole process expires soon enough.
+     */
     private boolean mustForget() {
         var keep = type.retention().expireAfter();
         return (keep == null || keep.compareTo(FORGOTTEN_AFTER) > 0)
@@ -179,7 +200,10 @@ public final class JournalWrites {
                         .anyMatch(call -> call.getErasable() || call.getAwaitsEnd() && call.hasTask());
     }
 
-    /** Opens the failed calls of a compensation again. A command gets a new number, because its rejection is final for its key. */
+    /**
+     * Lets an operator retry a held process: reopens the failed calls of a compensation or undo, and the tasks that hold the process. The receiver of
+     * a rejected command would repeat the rejection for the same key. So the command loses its number, and gets a new key when it is sent again.
+     */
     public List<ProcessEvent> retry() {
         var hold = state.getHold();
         var faulty = state.getCallsList().stream()
@@ -201,15 +225,18 @@ public final class JournalWrites {
     }
 
     /**
-     * Ends the wait, or the function or compensation that is held. The remaining compensations follow. After an undo, the function continues.
+     * Lets an operator give up the current wait, or the function or compensation that is held. The remaining compensations then run. If the process
+     * is held or waits within an undo that the function has called, only that undo is given up, and the function continues.
      *
-     * @param child unless it is empty, only a wait for this process is ended, because it is circular
+     * @param child empty to give up anything. Otherwise the child that is part of a circular wait, and only a wait for that child is given up
      */
     public List<ProcessEvent> abandon(String child) {
         var awaited = state.getWait().getCall();
         if (!child.isEmpty() && !Tasks.blockingChild(state).equals(child)) return List.of();
         waits.requireRunning();
-        // Only the delivery of such a turn has its calls. It stores them when it fails again.
+        // A turn without a journal stores its calls only at its end, so the entity does not have them yet, and cannot
+        // end the turn. It only records the operator's request. When the turn fails again, the worker finds the
+        // request, and stores the calls.
         if (!state.hasWait() && ProcessEngine.of(state).isEarlier())
             return List.of(recorded(ProcessRecord.newBuilder()
                     .setIntervention(intervention(ProcessIntervention.Kind.KIND_UNSPECIFIED, ""))

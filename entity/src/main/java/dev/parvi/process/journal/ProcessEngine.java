@@ -3,14 +3,15 @@ package dev.parvi.process.journal;
 import dev.parvi.protobuf.ProcessStateOrBuilder;
 
 /**
- * Decides which engine a process has. A process without a journal ends its current turn with the earlier engine, and has the journal from
- * its next turn on. It keeps its keys until its next run, because other systems already have them.
+ * Says how the turns of a process are run and recorded. A stored process may have no journal. It then finishes its current turn with the engine
+ * {@link #EARLIER}, and uses {@link #JOURNAL} from its next turn on. Other systems already have keys of its current run, so it keeps the formulas for
+ * its keys until its next run.
  */
 public enum ProcessEngine {
-    /** A turn is the delivery of an event to a worker. */
+    /** A turn runs as the delivery of an event to a consumer, and the process stores its calls only at the end of the turn. */
     EARLIER,
 
-    /** The owner runs the turns, and records their calls in the history of the process. */
+    /** The node that owns the entity runs the turns, and records their calls in the history of the process as they are made. */
     JOURNAL;
 
     /** Returns the engine of the current turn, or of the last turn if the process waits or has ended. */
@@ -18,7 +19,10 @@ public enum ProcessEngine {
         return state.getJournaled() ? JOURNAL : EARLIER;
     }
 
-    /** Returns the engine that began the current run, and so determines its keys and random numbers. The earlier engine stored no name. */
+    /**
+     * Returns the engine that began the current run, and so determines its keys and random numbers. A run that began without a journal is recognized
+     * by its empty {@code name} field.
+     */
     public static ProcessEngine ofKeys(ProcessStateOrBuilder state) {
         return state.getName().isEmpty() ? EARLIER : JOURNAL;
     }

@@ -18,14 +18,20 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Applies the events of a process. The fingerprint of snapshots does not cover this code, so a stored event must always lead to the same state. */
+/**
+ * Applies the events of a process to its state. Snapshots are not invalidated when this code changes, because their fingerprint does not cover it. So
+ * a stored event must always lead to the same state.
+ */
 public final class ProcessEvents {
-    /** Stands for the receivers of all fan-outs. */
+    /** The name under which all fan-outs are counted together in {@code uses}, in place of the names of their receivers. See {@link #bucketOf}. */
     public static final String VISITED = "*";
 
     private static final Duration FORGOTTEN_WITHIN = Duration.ofDays(7);
 
-    /** Names may contain data, so they share a limited number of counters. */
+    /**
+     * The maximum number of counters in {@code uses}. The names of steps and receivers may contain data such as ids, so the state stores a hash of
+     * each name, and names may share a counter.
+     */
     private static final int BUCKETS = 1_024;
 
     private ProcessEvents() {}
@@ -78,7 +84,10 @@ public final class ProcessEvents {
                 .setJournaled(started.hasRun());
     }
 
-    /** Signals that wait, parents and a cancellation stay. */
+    /**
+     * Resets the state for the next run, after {@code continueWith}. Signals that no wait has taken, the parents and a requested cancellation are
+     * kept.
+     */
     private static void restart(ProcessState.Builder state, ProcessCall run) {
         var signals = state.getSignalsList().stream()
                 .filter(each -> each.getKind() == ProcessCall.Kind.SIGNAL)
@@ -116,7 +125,9 @@ public final class ProcessEvents {
         return call.getNumber() > 0 ? Stream.of(Calls.receiverOf(call)) : Stream.empty();
     }
 
-    /** Returns the key of a step's name or of a receiver in {@code uses}. */
+    /**
+     * Returns the key of a step's name or of a receiver in the map {@code uses}, which counts the earlier runs that have used that step or receiver.
+     */
     public static int bucketOf(String subject) {
         return Math.floorMod(subject.hashCode(), BUCKETS);
     }
@@ -130,7 +141,10 @@ public final class ProcessEvents {
         return event.hasContinued() || event.getStarted().hasRun();
     }
 
-    /** Returns false for the events of a turn that goes well, which the worker may read a moment later. */
+    /**
+     * Returns whether the worker should read the event at once. The events of a turn without problems need no prompt action, so the worker may read
+     * them a moment later.
+     */
     public static boolean isUrgentForWorker(ProcessEvent event) {
         if (event.hasAttempted() || event.hasCounted()) return false;
         if (event.hasRecorded())
@@ -186,7 +200,7 @@ public final class ProcessEvents {
                 state.getCallsBuilder(place).getTaskBuilder().setStops(true);
     }
 
-    /** Makes the outcomes of the tasks that have ended a wait final. */
+    /** Closes the tasks of a wait that has ended, which makes their outcomes final. A wait for the first of several tasks closes only the winner. */
     private static void close(ProcessState.Builder state, ProcessJoin join) {
         for (int place : join.getMembersList()) {
             var call = state.getCalls(place);

@@ -19,12 +19,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides when the waits of a process begin and end. Only the entity does so, so a signal, a timer and a cancellation that arrive together resume a
- * process once. The methods return events, and throw rejections.
+ * Decides when the waits of a process begin and end. Only the entity of the process makes these decisions, one command at a time. So if a signal, a
+ * timer and a cancellation arrive together, they resume the process only once. The methods return events, and throw rejections.
  */
 public record ProcessWaits(ProcessState state, Instant now) {
 
-    /** A process that waits for another or for tasks asks for them again this often. Its timer also keeps it from expiring. */
+    /**
+     * A wait for a child or for tasks may have no deadline. It then gets a timer with this interval, at which the process asks for the results again.
+     * The pending timer also keeps the process from expiring.
+     */
     private static final Duration JOINED_EVERY = Duration.ofDays(1);
 
     /** Returns the event that begins a wait, or that ends it at once. */
@@ -60,13 +63,16 @@ public record ProcessWaits(ProcessState state, Instant now) {
                         : timedOut(call));
     }
 
-    /** Returns whether the time of a wait is only that of its next timer. */
+    /** Returns whether a wait has no deadline of its own, so that its timer only renews the wait and never ends it. */
     public static boolean isRenewed(ProcessCall wait) {
         return wait.getKind() == Kind.PROCESS
                 || wait.hasJoin() && !wait.getJoin().getTimed();
     }
 
-    /** The pipeline limits the signals that are kept, because its answer depends on the sender. */
+    /**
+     * Ends the current wait if it waits for this signal. Otherwise keeps the signal for a later wait. The number of kept signals is not limited here,
+     * but by {@code Mailbox} in the command pipeline, because the answer to a full mailbox depends on the kind of sender.
+     */
     public List<ProcessEvent> signal(ProcessCall signal) {
         requireRunning();
         if (answers(signal, state.getWait().getCall())) return endedBy(signal);
@@ -132,13 +138,19 @@ public record ProcessWaits(ProcessState state, Instant now) {
         return List.of(resumed(Calls.endedBy(state.getWait().getCall().toBuilder(), arrived)));
     }
 
-    /** The earlier form has the step of a pause as its last call. */
+    /**
+     * Returns the event that ends a wait as cancelled. If the wait is the pause between two attempts of a step, the event replaces the call of that
+     * step, and so needs its place. A process without a journal stores no places, but there the step is always the last call.
+     */
     public ProcessEvent cancelled(ProcessCall call) {
         var place = ProcessEngine.of(state).hasJournal() ? call.getPlace() : state.getCallsCount() - 1;
         return resumed(call.toBuilder().setCancelled(true).setPlace(place));
     }
 
-    /** The journal has a step from its first attempt on. */
+    /**
+     * Returns the event that ends a wait whose time is over, which normally adds the wait to the journal. If the wait is the pause between two
+     * attempts of a step, the step is already in the journal, so the event only begins the next turn.
+     */
     private ProcessEvent timedOut(ProcessCall call) {
         return call.getKind() == Kind.STEP ? nextTurn() : resumed(call.toBuilder());
     }

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides what the runners of steps report, and when that ends the wait of the process. The methods return events, and throw rejections. */
+/** Turns the reports on attempts of steps into events, and decides when a wait for tasks is over. The methods return events, and throw rejections. */
 public final class TaskReports {
     private TaskReports() {}
 
-    /** A result counts whichever attempt has it. Everything else needs the claim that lasts. */
+    /**
+     * Returns the events for one report, or rejects the report if it is outdated. A worker <i>claims</i> a step before it makes an attempt. A
+     * successful result is accepted from any attempt, even after its claim has ended. Progress and failures are accepted only with the current claim.
+     */
     public static List<ProcessEvent> decide(ProcessWaits waits, ProcessReport report) {
         waits.requireRunning();
         var state = waits.state();
@@ -47,7 +50,8 @@ public final class TaskReports {
             }
         }
         var attempted = ProcessEvent.newBuilder().setAttempted(call).build();
-        // Only a turn can hold the process for code that does not get to its step.
+        // The worker's replay has failed to reach the step, for example because the code has changed. Only a turn can
+        // hold the process for that, so a turn is begun, and its replay decides.
         var needsTurn = report.getKind() == ProcessReport.Kind.UNUSED
                 && report.hasFault()
                 && state.getWait().getCall().hasJoin();
@@ -60,7 +64,8 @@ public final class TaskReports {
                 .getTaskBuilder()
                 .clearClaim();
         if (report.getPauseMillis() > 0) task.setDueMillis(nowMillis + report.getPauseMillis());
-        // Steps that keep failing must not stay before all others.
+        // The queue of a limit is ordered by this time. A failed step goes to the back of the queue, so that steps that
+        // keep failing do not block the others.
         if (report.getKind() == ProcessReport.Kind.ENDED || report.hasFault())
             task.setSinceMillis(nowMillis + report.getPauseMillis());
         if (report.hasPolicy()) task.clearLimit().mergeFrom(report.getPolicy());
@@ -75,7 +80,7 @@ public final class TaskReports {
             throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the step has ended, or has another attempt");
     }
 
-    /** Adds the end of a wait for tasks, if it is over after these events. */
+    /** Returns the events. If they complete a wait for tasks, appends the event that ends that wait. */
     public static List<ProcessEvent> withEndOfWait(ProcessWaits before, List<ProcessEvent> events) {
         var state = before.state();
         if (events.isEmpty()
@@ -87,7 +92,11 @@ public final class TaskReports {
                 .toList();
     }
 
-    /** A cancellation lets the function see the outcomes that its steps still get, because it may register a compensation for them. */
+    /**
+     * Returns the event that ends the current wait for tasks, if the wait is over. After a cancellation, a running step may still get an outcome, and
+     * the function may need to register a compensation for it. So a wait for all tasks counts as cancelled only if a step has stopped without an
+     * outcome.
+     */
     private static Optional<ProcessEvent> endOfWait(ProcessWaits waits) {
         var state = waits.state();
         var wait = state.getWait().getCall();

@@ -13,19 +13,22 @@ import java.util.stream.Stream;
 
 /** Answers questions about the tasks in the state of a process: the steps and children that run while it waits or does something else. */
 public final class Tasks {
-    /** The end of a pause that only an operator ends. */
+    /** The due time of a task that gets no further attempt until an operator retries it. */
     static final long PARKED = Long.MAX_VALUE;
 
     private Tasks() {}
 
-    /** Returns whether the call is a step whose task no wait has ended. */
+    /**
+     * Returns whether the call is a step that runs as a task, and is not closed yet. A task is closed when a wait for it ends, which makes its
+     * outcome final.
+     */
     public static boolean isPendingStep(ProcessCall call) {
         return call.getKind() == ProcessCall.Kind.STEP
                 && call.hasTask()
                 && !call.getTask().getClosed();
     }
 
-    /** Returns the tasks that a wait must still end. */
+    /** Returns the steps and children that were started as tasks, and for whose end the process has not yet waited. */
     public static Stream<ProcessCall> pending(List<ProcessCall> calls) {
         if (calls.stream().noneMatch(ProcessCall::hasTask)) return Stream.empty();
         var joined = endedChildren(calls.stream());
@@ -50,7 +53,7 @@ public final class Tasks {
                 .toList();
     }
 
-    /** Returns a child without whose end not even a cancellation ends the wait, or an empty string. */
+    /** Returns a child that the process must wait for even if it is cancelled, or an empty string. */
     public static String blockingChild(ProcessState state) {
         var wait = state.getWait().getCall();
         if (wait.getJoin().getMode() == ProcessJoin.Mode.STOP)
@@ -96,7 +99,10 @@ public final class Tasks {
         return call.getTask().getStops() || state.getCancelRequested() && Calls.isCancellable(call);
     }
 
-    /** Returns a step whose code has failed, or to which the replay has not got, in its last attempt. */
+    /**
+     * Returns an open step whose last attempt has ended with a fault. A <i>fault</i> is not an ordinary failure of the step, but a problem that can
+     * hold the process: for example, an {@link Error}, a result that cannot be stored, or a replay that does not reach the step.
+     */
     public static Optional<ProcessCall> faulty(ProcessState state) {
         return state.getCallsList().stream()
                 .filter(call -> call.getTask().hasFault()
@@ -106,7 +112,10 @@ public final class Tasks {
                 .findFirst();
     }
 
-    /** Returns whether a wait for this step holds the process. If a replay has not got to the step, the turn's own replay decides. */
+    /**
+     * Returns whether the step has a fault that holds the process if the function waits for the step. One kind of fault does not count: that the
+     * worker's replay has not reached the step. The turn replays the function too, and finds out itself whether the code differs.
+     */
     public static boolean hasFault(ProcessState state, ProcessCall call, long nowMillis) {
         return call.getTask().hasFault()
                 && !call.getTask().getFault().getLacksCalls()
@@ -125,7 +134,7 @@ public final class Tasks {
                 && !isStopping(state, call);
     }
 
-    /** Returns the steps that need an attempt or have one, with no more than a worker needs. */
+    /** Returns the steps that need an attempt or are in an attempt. Each has only the fields that a worker needs. */
     public static List<ProcessCall> forWorker(ProcessState state) {
         return state.getCallsList().stream()
                 .filter(call -> call.getTask().hasClaim() || needsAttempt(state, call))
@@ -139,7 +148,10 @@ public final class Tasks {
                 .toList();
     }
 
-    /** After a failover of the database, another step can have the same place in the journal. This distinguishes the two. */
+    /**
+     * Returns an identifier of a step, from its input and name. A failover of the database can lose recent events, and another step can then get the
+     * same index in the journal. The identifier keeps a report for the lost step from being applied to the new step.
+     */
     public static ByteString identityOf(ProcessCall step) {
         return step.getDigest()
                 .concat(ByteString.copyFromUtf8(
@@ -159,7 +171,7 @@ public final class Tasks {
                 || event.hasAttempted() && !event.getAttempted().getTask().hasClaim();
     }
 
-    /** Returns what the process waits for, with what its first unfinished step does. */
+    /** Returns a description of the current wait for tasks, followed by the state of its first unfinished step. */
     public static String describeWait(ProcessState state) {
         var wait = state.getWait().getCall();
         return wait.getName()

@@ -15,9 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps the effects that the runs of a process have neither accepted nor undone, and the signals that it has not taken. The last turn of a run has marked their calls. */
+/**
+ * Keeps the <i>unsettled</i> effects of a process in its state, for operators. An effect is unsettled if its run has ended without accepting or
+ * undoing it. The last turn of the run marks the calls of such effects, and this class collects them. Signals that the process has never taken are
+ * listed too.
+ */
 public final class Unsettled {
-    /** The reply of {@code Get} must fit into a message between nodes. */
+    /** The maximum number of effects in the reply of {@code Get}, which must fit into a message between nodes. */
     private static final int SHOWN_MAX = 200;
 
     private static final String SIGNAL = "the signal ";
@@ -30,8 +34,8 @@ public final class Unsettled {
     }
 
     /**
-     * Returns a marked call for each signal that an ending process has neither taken nor discarded. Only the entity can find them, because a signal may arrive
-     * during the last turn.
+     * Returns a marked call for each signal that an ending process has neither taken nor discarded. A signal may arrive during the last turn, and
+     * that turn would miss it. So the entity finds these signals when it stores the end.
      */
     static List<ProcessCall> markersOfSignals(ProcessState state, ProcessEndedOrBuilder end) {
         var place = end.getCallsList().stream()
@@ -50,7 +54,7 @@ public final class Unsettled {
         return markers;
     }
 
-    /** Returns the report of a signal, or of a wait that a signal has ended. */
+    /** Returns the unsettled effect that reports a signal. The call is the signal itself, or a wait that the signal has ended. */
     public static UnsettledEffect ofSignal(ProcessCall call) {
         var effect = UnsettledEffect.newBuilder()
                 .setWhat(SIGNAL + Calls.signalOf(call))
@@ -59,7 +63,7 @@ public final class Unsettled {
         return effect.build();
     }
 
-    /** Returns whether a parent must assume that effects of this process stand, even after its compensations or its undo. */
+    /** Returns whether effects of this process may remain even after its compensations have run, or after its parent has undone its result. */
     static boolean leavesEffects(ProcessState state, ProcessInfo.Status end) {
         var hasEarlierEffects = state.getUsesCount() + EarlierUses.size(state) + state.getUseResets() > 0;
         return countMarked(state) + state.getUnsettledTotal() > 0
@@ -68,7 +72,10 @@ public final class Unsettled {
                         .anyMatch(ProcessCall::getLeavesEffects);
     }
 
-    /** Adds the effects of the run that ends. All of them stay for now, because the worker logs them from the state. */
+    /**
+     * Adds the unsettled effects of the run that ends to the state. The worker reads these effects from the state to log them, so all of them are
+     * kept, even beyond {@link #SHOWN_MAX}. Only the effects of earlier runs are dropped to make room.
+     */
     static void collect(ProcessState.Builder state, Timestamp time) {
         var added = state.getCallsList().stream()
                 .filter(ProcessCall::hasUnsettled)
@@ -94,9 +101,10 @@ public final class Unsettled {
         return state.getUnsettledTotal() - state.getSettledTotal();
     }
 
-    /** Returns the event that marks all effects so far as settled, or none if there is no effect.
+    /**
+     * Returns the event with which an operator marks all effects so far as settled, or no event if none is unsettled.
      *
-     * @param seen the number of effects that the operator has seen, or 0 for any
+     * @param seen the number of unsettled effects that the operator has seen, which must still be current; 0 to skip this check
      */
     public static List<ProcessEvent> settle(ProcessState state, int seen, Instant now) {
         if (count(state) == 0) return List.of();
@@ -110,7 +118,10 @@ public final class Unsettled {
         return List.of(ProcessEvent.newBuilder().setReported(report).build());
     }
 
-    /** A parent decides by the total whether effects may stand. An operator's mark must not change that decision, so the total stays. */
+    /**
+     * Moves the unsettled effects to the list of settled effects. {@link #leavesEffects} uses {@code unsettled_total} to report to a parent whether
+     * effects may remain. An operator's mark must not change that report, so the total is not reduced.
+     */
     static void onSettled(ProcessState.Builder state, Timestamp time) {
         var effects = last(state.getUnsettledList(), SHOWN_MAX);
         state.clearUnsettled()
