@@ -5,11 +5,14 @@ import dev.parvi.protobuf.Condition;
 import dev.parvi.protobuf.Condition.Severity;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.Risk;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /** Combines the cases that nodes and the store report into one condition for each name and subject. Pure. */
 public final class Conditions {
@@ -54,6 +57,19 @@ public final class Conditions {
         return examples;
     }
 
+    /** Like {@link #examplesOf}, for cases that several nodes may know. Each of these names is counted once in the whole cluster. */
+    public static List<Condition> examplesAmong(List<Condition.Builder> cases, Collection<String> names) {
+        if (!cases.isEmpty())
+            names.forEach(name -> cases.getFirst().getCasesBuilder().addHashes(hashOf(name)));
+        return examplesOf(cases, 0);
+    }
+
+    private static int hashOf(String name) {
+        var hash = new CRC32C();
+        hash.update(name.getBytes(StandardCharsets.UTF_8));
+        return (int) hash.getValue();
+    }
+
     /** Returns one condition for each name and subject, the most severe first. */
     public static List<Condition> merged(List<Condition> cases) {
         var groups = cases.stream()
@@ -68,10 +84,16 @@ public final class Conditions {
     private static Condition oneOf(List<Condition> cases) {
         var texts = cases.stream().map(Condition::getWhat).distinct().toList();
         var shown = texts.subList(0, Math.min(texts.size(), EXAMPLES_MAX));
-        var count = cases.stream().mapToLong(Condition::getCount).sum();
-        var total = Math.max(count, texts.size());
+        var named = cases.stream()
+                .flatMap(each -> each.getCases().getHashesList().stream())
+                .distinct()
+                .count();
+        var count = named + cases.stream().mapToLong(Condition::getCount).sum();
+        // Two nodes may describe one named case differently, because they have read it at different times.
+        var total = named > 0 ? count : Math.max(count, texts.size());
         var one = cases.getFirst().toBuilder()
                 .setCount(count)
+                .clearCases()
                 .setWhat(String.join(" ", shown)
                         + (total > shown.size() ? " There are " + total + " cases in all." : ""))
                 .clearEntities()

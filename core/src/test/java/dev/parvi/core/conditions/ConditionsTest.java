@@ -25,6 +25,18 @@ final class ConditionsTest {
     }
 
     @Test
+    void a_step_that_has_failed_on_two_nodes_is_counted_once() {
+        var cases = new ArrayList<>(Conditions.examplesAmong(failingSteps("a", 3), List.of("a0", "a1", "a2", "a3")));
+        cases.addAll(Conditions.examplesAmong(failingSteps("a", 3), List.of("a0", "a1", "a2", "a3", "a4")));
+
+        assertThat(Conditions.merged(cases)).singleElement().satisfies(one -> {
+            assertThat(one.getWhat()).endsWith("There are 5 cases in all.");
+            assertThat(one.getCount()).isEqualTo(5);
+            assertThat(one.hasCases()).isFalse();
+        });
+    }
+
+    @Test
     void a_case_that_each_node_reports_is_shown_once() {
         var unserved =
                 ConditionKind.UNSERVED_TYPE.of("meal", "No node serves meal.").build();

@@ -4,6 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.conditions.ConditionKind;
 import dev.parvi.core.conditions.Conditions;
 import dev.parvi.core.delivery.WorkerHost.AttemptEnd;
+import dev.parvi.entity.Retry;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.Condition;
 import java.time.Duration;
@@ -38,12 +39,14 @@ public final class RecentFailures {
 
     private final FailingTimers timers;
 
-    /** The time from which each step is suspected. The step that has failed last is the last one. */
-    private final SequencedMap<Step, Instant> failing = new LinkedHashMap<>();
+    /** The step that has failed last is the last one. */
+    private final SequencedMap<Step, Suspicion> failing = new LinkedHashMap<>();
 
     private final Map<Subject, GivenUp> givenUp = new LinkedHashMap<>();
 
     private record Step(String process, int place) {}
+
+    private record Suspicion(Instant from, Instant until) {}
 
     private record Subject(ConditionKind kind, String consumer) {}
 
@@ -71,11 +74,21 @@ public final class RecentFailures {
         var earlier = failing.remove(key);
         if (end == AttemptEnd.FAILED || end == AttemptEnd.POSTPONED) {
             var from = clock.instant().plus(end == AttemptEnd.FAILED ? FAILING_AFTER : POSTPONED_AFTER);
-            failing.put(key, earlier == null || from.isBefore(earlier) ? from : earlier);
+            failing.put(
+                    key,
+                    new Suspicion(earlier == null || from.isBefore(earlier.from) ? from : earlier.from, Instant.MAX));
         }
         if (failing.size() > STEPS_MAX) failing.pollFirstEntry();
         if (end == AttemptEnd.GIVEN_UP)
             onGivenUp(ConditionKind.STEP_GIVEN_UP, consumer, process, "In " + process + ", " + step + " has given up.");
+    }
+
+    /** Suspects a step whose failure is in the store. Its next attempt may run on another node, so the suspicion ends with that attempt. */
+    synchronized void onPaused(String process, int place, Instant until) {
+        if (failing.size() < STEPS_MAX)
+            failing.putIfAbsent(
+                    new Step(process, place),
+                    new Suspicion(clock.instant().plus(FAILING_AFTER), until.plus(Retry.TIMEOUT_MAX)));
     }
 
     public synchronized void onGivenUp(ConditionKind kind, String consumer, String entity, String what) {
@@ -94,8 +107,10 @@ public final class RecentFailures {
         var now = clock.instant();
         var prefix = EntityName.prefixOf(type);
         var suspects = new LinkedHashMap<String, Integer>();
-        failing.reversed().forEach((step, from) -> {
-            if (step.process.startsWith(prefix) && !from.isAfter(now)) suspects.putIfAbsent(step.process, step.place);
+        failing.values().removeIf(each -> each.until.isBefore(now));
+        failing.reversed().forEach((step, suspicion) -> {
+            if (step.process.startsWith(prefix) && !suspicion.from.isAfter(now))
+                suspects.putIfAbsent(step.process, step.place);
         });
         return suspects;
     }

@@ -32,7 +32,7 @@ public final class WorkConditions {
     /** More processes with unsettled effects are not counted. */
     private static final int UNSETTLED_MAX = 100;
 
-    /** How many processes of a type are read to find failing steps. The next call continues with others. */
+    /** How many of the latest, and of the oldest, suspected processes of a type are read. The next call continues with others. */
     private static final int SUSPECTS_MAX = 20;
 
     private final List<EventConsumer<?>> all;
@@ -209,7 +209,14 @@ public final class WorkConditions {
                 failures.forget(process);
             }
         }
-        return Conditions.examplesOf(cases, suspects.size());
+        // A step that has moved to another node is no longer renewed here, so it becomes one of the oldest.
+        for (var process :
+                suspects.reversed().keySet().stream().limit(SUSPECTS_MAX).toList()) {
+            if (failingStepOf(process, suspects.getOrDefault(process, 0)).isPresent()) break;
+            suspects.remove(process);
+            failures.forget(process);
+        }
+        return Conditions.examplesAmong(cases, suspects.keySet());
     }
 
     /** A process whose history is unreadable or deleted has no failing step. */

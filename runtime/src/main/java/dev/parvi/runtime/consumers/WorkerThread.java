@@ -2,8 +2,11 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.process.PausedSteps;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.workers.Worker;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.WorkerHint;
 import java.time.Duration;
@@ -22,11 +25,14 @@ final class WorkerThread extends NodeHost implements Runnable {
 
     private static final Duration TASKS_CHECKED_EVERY = Duration.ofMillis(50);
 
+    private final String consumer;
+    private final boolean isOfProcess;
     private final int number;
     private final Divisions divisions;
     private final IntSupplier deliveriesMax;
     private final BooleanSupplier getsAllHints;
     private final StoreActivity activity;
+    private final RecentFailures failures;
     private final AtomicBoolean isHinted = new AtomicBoolean();
     private final Map<String, Long> hinted = new ConcurrentHashMap<>();
 
@@ -47,8 +53,11 @@ final class WorkerThread extends NodeHost implements Runnable {
             StoreActivity activity) {
         super(shared, kind.type(), new WorkerLog(kind.name(), PositionLog.slicesOf(number), shared));
         this.activity = activity;
+        this.failures = shared.failures();
         this.getsAllHints = getsAllHints;
 
+        this.consumer = kind.name();
+        this.isOfProcess = ProcessWorker.isNameOf(kind.name(), kind.type());
         this.number = number;
         this.divisions = divisions;
 
@@ -88,6 +97,7 @@ final class WorkerThread extends NodeHost implements Runnable {
             if (!handover.await(Handover.WAIT_MAX, () -> isStopped))
                 log.warn("starts without a handover after " + Handover.WAIT_MAX.toSeconds()
                         + " s, and may repeat recent events");
+            if (isOfProcess) findPausedSteps(log);
             while (true) {
                 if (isStopped) worker.stop();
                 var now = now();
@@ -102,6 +112,15 @@ final class WorkerThread extends NodeHost implements Runnable {
             hasEnded = true;
             handOver();
         }
+    }
+
+    private void findPausedSteps(WorkerLog log) {
+        var owner = new PositionLog(store(), consumer, number).name();
+        var unused = PausedSteps.find(store(), owner, now().millis(), failures::onPaused)
+                .exceptionally(failure -> {
+                    log.warn("learns of failing steps only from their next attempts: " + Failures.cause(failure));
+                    return null;
+                });
     }
 
     private void handOver() {

@@ -45,6 +45,18 @@ final class RecentFailuresTest {
     }
 
     @Test
+    void a_paused_step_from_the_store_is_suspected_until_its_next_attempt_has_ended_elsewhere() {
+        failures.onPaused("wire/a", 0, now.plusSeconds(60));
+        failures.onPaused("wire/b", 0, now.plusSeconds(60));
+        now = now.plusSeconds(60);
+        end("wire/b", 0, AttemptEnd.FAILED);
+        assertThat(failures.suspects("wire").keySet()).containsExactly("wire/b", "wire/a");
+
+        now = now.plusSeconds(60);
+        assertThat(failures.suspects("wire").keySet()).containsExactly("wire/b");
+    }
+
+    @Test
     void a_timer_is_named_while_it_fails_again_and_again() {
         var timers = failures.timers();
         var answered = new FailingTimers.Name("bells", "reminder/a", "ring");
