@@ -167,6 +167,7 @@ final class ConditionsIT {
             cluster.apply(Fault.restart(name));
         }
         requireOnEachNode("failing-steps", "wire", "There are 6 cases in all.");
+        assertThat(parvi(0, new ExplainCommand(), "wire/slow")).contains("has failed in attempt 1");
         parvi(0, new ProcessesCommand(), "wire/slow", "--cancel");
 
         REPAIRED.addAll(List.of("o0", "o1", "o2", "o3"));
@@ -186,6 +187,10 @@ final class ConditionsIT {
         run("b", "bug");
 
         requireOnEachNode("held-processes", "wire", "wire/b is held", "a bug");
+        assertThat(get("/explain/wire/b")).containsOnlyOnce("\"code\":\"held-processes\"");
+        assertThat(get("/explain/account/unrelated"))
+                .contains("\"name\":\"held-processes\"")
+                .doesNotContain("\"code\":\"held-processes\"");
 
         REPAIRED.add("b");
         TestNode.send("POST", cluster.node("B").managementUrl() + "/retry/wire/b", "");

@@ -98,22 +98,25 @@ public final class ExplainRoutes {
         return Answer.refusal(request, types).orElseGet(() -> explain(request.entityType(), request.entityId()));
     }
 
+    /** Programs take the code of a finding as a statement about the entity. So a condition of other entities is no finding, and neither is a repetition. */
+    private static boolean addsTo(List<Condition> own, String entity, Condition ofCluster) {
+        return ofCluster.getEntitiesCount() == 0
+                || ofCluster.getEntitiesList().contains(entity)
+                        && own.stream().noneMatch(found -> found.getName().equals(ofCluster.getName()));
+    }
+
     private Answer explain(String type, String id) {
-        var stored = stored(Objects.requireNonNull(served.get(type)), new EntityName(type, id).text());
+        var entity = new EntityName(type, id).text();
+        var stored = stored(Objects.requireNonNull(served.get(type)), entity);
         var known = explainer.explain(type, id).join().setStored(stored.join());
         known.setProcess(processes.types().contains(type));
-        var ofWork = known.getStored().getRevision() > 0
-                ? addWork(known, new EntityName(type, id).text())
-                : List.<Condition>of();
+        var ofWork = known.getStored().getRevision() > 0 ? addWork(known, entity) : List.<Condition>of();
         var own = Conditions.merged(Stream.concat(Explainer.diagnose(known).stream(), ofWork.stream())
                 .toList());
         var all = Stream.concat(own.stream(), ofCluster.latest(0).stream().filter(Conditions::isProblem))
                 .toList();
-        // The cluster reports some conditions of this entity too, which are no further findings.
         var findings = all.stream()
-                .filter(each -> own.contains(each)
-                        || !each.getEntitiesList().equals(List.of(new EntityName(type, id).text()))
-                        || own.stream().noneMatch(found -> found.getName().equals(each.getName())))
+                .filter(each -> own.contains(each) || addsTo(own, entity, each))
                 .toList();
         return json(known.addAllConditions(all).addAllFindings(Conditions.findingsOf(findings)));
     }
