@@ -179,9 +179,10 @@ public final class ActionLog {
     }
 
     /**
-     * Reads this event's entries. Fails if a purge may have removed them, unless an operator has forced the delivery. The entries are known to be
-     * complete in two cases. In the first, the log still has its very first entry, and that entry is for this or an earlier event. In the second, the
-     * event still exists, because a purge removes events before their entries.
+     * Reads this event's entries. Fails if a purge may have removed some of them, unless an operator has forced the delivery.
+     *
+     * <p>No entry is missing if the log still has its very first entry, and that entry is for this or an earlier event. Otherwise this method
+     * checks that the event still exists. A purge removes an event before its entries, so an event that exists has all its entries.
      */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
         var event = context.stored();

@@ -73,8 +73,8 @@ public final class CommandSender implements DeliveryClient {
     private @Nullable RuntimeException failed;
 
     /**
-     * @param earlierRejections rejections from earlier deliveries that the worker's position keeps because the receivers have not stored them, by
-     *     idempotency key
+     * @param earlierRejections the rejections that earlier deliveries have got, by idempotency key. Their receivers have not stored them, so the
+     *     worker's position keeps them.
      */
     public CommandSender(
             WorkerHost host,

@@ -3,7 +3,7 @@ package dev.parvi.core.delivery;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.outcomes.RetryPolicy;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.time.Moment;
 import dev.parvi.entity.CommandOutcome;
@@ -31,8 +31,8 @@ final class EntityCall {
     /**
      * What the calls of one delivery share.
      *
-     * @param earlierRejections rejections from earlier deliveries that the worker's position keeps because the receivers have not stored them, by
-     *     idempotency key
+     * @param earlierRejections the rejections that earlier deliveries have got, by idempotency key. Their receivers have not stored them, so the
+     *     worker's position keeps them.
      */
     record Scope(
             WorkerHost host,
@@ -55,7 +55,7 @@ final class EntityCall {
     private EntityCommand command;
     private @Nullable CompletableFuture<CommandOutcome> attempt;
     /** After the key has expired, the read that determines whether the command was executed or is only late. */
-    private @Nullable CompletableFuture<HandledMarks.Verdict> expiry;
+    private @Nullable CompletableFuture<HandledEventMarks.Verdict> expiry;
 
     private int attempts;
     private long retryAt;
@@ -298,8 +298,8 @@ final class EntityCall {
                 .join();
         attempt = null;
         if (isCarrying && !onCarried(outcome)) return null;
-        if (HandledMarks.isExpired(outcome)) {
-            expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
+        if (HandledEventMarks.isExpired(outcome)) {
+            expiry = scope.host.watch(HandledEventMarks.judge(scope.host.store(), command));
             return null;
         }
         if (OutcomeKinds.isMailboxFull(outcome)) throw Withheld.untilRoomIn(command.entity());
@@ -314,7 +314,7 @@ final class EntityCall {
         return verdict == RetryPolicy.Verdict.FINAL ? outcome : null;
     }
 
-    private void onExpired(CompletableFuture<HandledMarks.Verdict> judged, Moment now) {
+    private void onExpired(CompletableFuture<HandledEventMarks.Verdict> judged, Moment now) {
         expiry = null;
         problem = describe() + ": its key has expired";
         if (judged.isCompletedExceptionally()) {
@@ -337,7 +337,7 @@ final class EntityCall {
      * Repeats a query whose key has expired, because a consumer that rebuilds a view needs an answer. If the recorded answer was removed, the new
      * answer may differ from it, and so must not lead to other actions.
      */
-    private void askAgain(HandledMarks.Verdict verdict) {
+    private void askAgain(HandledEventMarks.Verdict verdict) {
         var isLost = isAnswerRecorded && verdict.wasHandled();
         if (isLost) scope.plan.onExpired();
         command = isLost ? command.withKey("", false) : verdict.later();

@@ -5,7 +5,7 @@ import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.lists.FieldConditions;
 import dev.parvi.core.lists.ListPages;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ErasedReply;
@@ -178,8 +178,8 @@ class JournalEffects implements TurnEffects {
         return CommandRetries.ask(host, command).thenCompose(outcome -> {
             if (ErasedReply.in(outcome).isPresent() && call.getChosenKey().isEmpty())
                 throw CommandRetries.noOutcome(command, "it was executed, but its reply was removed with the entity");
-            if (!HandledMarks.isExpired(outcome)) return CompletableFuture.completedFuture(outcome);
-            return HandledMarks.judge(host.store(), command).thenCompose(verdict -> {
+            if (!HandledEventMarks.isExpired(outcome)) return CompletableFuture.completedFuture(outcome);
+            return HandledEventMarks.judge(host.store(), command).thenCompose(verdict -> {
                 if (verdict.wasHandled()) throw CommandRetries.noOutcome(command, "its key has expired");
                 return ask(verdict.later(), call);
             });

@@ -288,8 +288,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /**
-     * Returns the children from {@code startChild} that must get {@code .Join}, the command that asks a child to report its end. Each child has
-     * already got that command at its start. It gets the command again only to cancel it, and once a day while the wait lasts.
+     * Returns the children from {@code startChild} that must get {@code .Join} again. That command asks a child to report its end, and can also
+     * cancel the child. Each child gets it at its start. It is sent again when the parent cancels the child, and once a day while the wait lasts.
      */
     private static List<String> childrenToAsk(ProcessState state) {
         return stopsTasks(state) || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.of();

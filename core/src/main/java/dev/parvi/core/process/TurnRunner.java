@@ -348,8 +348,8 @@ public final class TurnRunner {
     }
 
     /**
-     * Holds the process: stores the outcomes so far together with the reason for the hold, and throws. A turn without a journal may end normally
-     * instead.
+     * Holds the process: stores the outcomes so far together with the reason for the hold, and throws. A turn without a journal cannot store a
+     * hold, so it either only throws or ends normally.
      */
     private void hold(Throwable cause) {
         if (effects.handsOver(cause)) {

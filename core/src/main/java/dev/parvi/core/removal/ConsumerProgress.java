@@ -2,7 +2,7 @@ package dev.parvi.core.removal;
 
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.positions.Workers;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads how far consumers are. It reads each position once, so it only knows of events that were in the feed by then. Thread-safe. */
-public final class ConsumerProgress implements HandledMarks.Senders {
+public final class ConsumerProgress implements HandledEventMarks.Senders {
     private final DeliveryStore store;
     private final Supplier<CompletableFuture<Void>> awaitFeed;
     private final Map<String, CompletableFuture<Backlog>> backlogs = new HashMap<>();

@@ -7,7 +7,7 @@ import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.core.outcomes.RemovalLog;
 import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.util.Futures;
@@ -100,7 +100,7 @@ final class Remains {
         return pages(plan, page -> {
                     var outcomes = Logs.outcomesOf(page);
                     outcomes.forEach(outcome -> RemovalLog.include(outcome, times));
-                    return HandledMarks.mark(store, progress, outcomes)
+                    return HandledEventMarks.mark(store, progress, outcomes)
                             .thenCompose(marked -> RemovedKeys.keep(store, removal.entity(), page));
                 })
                 .thenCompose(kept -> !needsSuccessor && times.build().equals(RemovalEntry.getDefaultInstance())

@@ -6,7 +6,7 @@ import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerHost.Observer.Part;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.time.Moment;
 import dev.parvi.core.timers.CommandEnvelopes;
@@ -385,9 +385,9 @@ final class DueTimers implements WorkerTimers {
         private CompletableFuture<CommandOutcome> ask(EntityCommand sent) {
             return host.client()
                     .ask(sent)
-                    .thenCompose(outcome -> !HandledMarks.isExpired(outcome)
+                    .thenCompose(outcome -> !HandledEventMarks.isExpired(outcome)
                             ? CompletableFuture.completedFuture(outcome)
-                            : HandledMarks.judge(host.store(), sent)
+                            : HandledEventMarks.judge(host.store(), sent)
                                     .thenCompose(verdict -> verdict.wasHandled()
                                             ? CompletableFuture.completedFuture(outcome)
                                             : ask(verdict.later())));

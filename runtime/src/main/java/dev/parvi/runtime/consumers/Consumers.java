@@ -59,7 +59,7 @@ public final class Consumers {
     /** How long a graceful stop waits for the last positions. Its phase of the shutdown is longer. */
     private static final Duration HANDOVER_MAX = Worker.STOP_MAX.plusSeconds(4);
 
-    /** How long any stop waits for deliveries, turns and steps. */
+    /** How long a stop waits for deliveries, turns and steps, unless it still waits for the last positions. */
     private static final Duration END_MAX = Duration.ofMillis(4_800);
 
     private static final Duration ASSIGNED_EVERY = Duration.ofMillis(500);

@@ -8,7 +8,7 @@ import dev.parvi.core.logs.ErasedEvents;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovalLog;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.process.ProcessWorker;
@@ -280,7 +280,7 @@ public final class Timelines {
                 .setDetail(outcome.getRejection().getCode()));
         if (copy.isPresent()
                 || entry.getKind() == Kind.UNANSWERED
-                        && HandledMarks.isMarked(store, origin.event().orElseThrow())
+                        && HandledEventMarks.isMarked(store, origin.event().orElseThrow())
                                 .join()) entry.setKind(Kind.REMOVED);
     }
 

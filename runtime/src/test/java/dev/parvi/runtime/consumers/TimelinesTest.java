@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.HandledEventMarks;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.Futures;
@@ -97,7 +97,7 @@ class TimelinesTest {
         assertThat(withSteps.of("transfer/t", 1).orElseThrow().getEntries(1).getKind())
                 .isEqualTo(TimelineEntry.Kind.UNANSWERED);
 
-        HandledMarks.mark(
+        HandledEventMarks.mark(
                         new StoreAdapter(store),
                         (event, millis) -> Futures.done(),
                         List.of(event(2, origin).getOutcome()))

@@ -51,7 +51,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "The number of members that must be up. Default: that of the settings")
+            description = "The number of members that must be up. Default: the number in the settings")
     private int nodes;
 
     @Option(

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "It lists all entities to count them. Bytes are those of the records, estimated from a sample.",
+            "It lists all entities to count them. The bytes of the records are estimated from a sample.",
             "",
             "Examples:",
             "  parvi retention",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "",
             "Precedence: command line, environment, files, overlay, defaults.",
             "The environment variable of parvi.http.port is PARVI_HTTP_PORT, and so on.",
-            "The settings of your own code follow those of Parvi; its constructors run to find them.",
+            "The settings of your own code come last; its constructors run to find them.",
             "",
             "Examples:",
             "  parvi config",

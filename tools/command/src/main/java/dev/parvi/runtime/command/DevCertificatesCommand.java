@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "The first call creates the authority. Later ones issue more certificates, or replace those of the same name.",
+            "The first call creates the authority. Later ones issue more certificates, or replace certificates with the same name.",
             "",
             "Examples:",
             "  parvi dev certificates",

@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
 public final class StoreCommand {
     @Command(
             name = "migrate",
-            description = "Creates the tables of a store, or migrates those of an older version. Safe to repeat.",
+            description = "Creates the tables of a store, or migrates the tables of an older version. Safe to repeat.",
             sortOptions = false,
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

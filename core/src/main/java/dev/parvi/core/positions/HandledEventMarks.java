@@ -22,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
  * handled, and a mark says so. A later delivery of a marked event sends nothing. Without a mark, the consumer is only late: no outcome of its
  * command was removed, so it may send it with a later time.
  */
-public final class HandledMarks {
+public final class HandledEventMarks {
     private static final int KEPT_MAX = 4;
 
-    private HandledMarks() {}
+    private HandledEventMarks() {}
 
     /** @param later the command with a time that the receiver accepts, unless it removes more outcomes */
     public record Verdict(boolean wasHandled, EntityCommand later) {}
@@ -70,7 +70,7 @@ public final class HandledMarks {
                                     .setRevision(event.revision())
                                     .setTimeMillis(KeyTimes.of(outcome))
                                     .build(),
-                            HandledMarks::both));
+                            HandledEventMarks::both));
         return Futures.inTurn(
                 wanted.entrySet(),
                 each -> Futures.repeat(() -> markOrRepeat(logs, progress, each.getKey(), each.getValue())));
